@@ -63,13 +63,15 @@ if(MURMUR_BUNDLED_ENGINE)
   add_library(murmur_engine_partners OBJECT partners.cc
     guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
     guessing/head.cc guessing/sources.cc guessing/worth.cc guessing/writing.cc
-    together/graph.cc together/messages.cc together/model.cc together/partner.cc
+    states/ahead.cc states/exchange.cc states/keeper.cc states/slots.cc states/state_file.cc
+    states/store.cc together/graph.cc together/messages.cc together/model.cc together/partner.cc
     together/pipeline.cc together/plan.cc together/writer.cc)
   target_link_libraries(murmur_engine_partners PRIVATE murmur_flags
-    PUBLIC murmur_engine_chat murmur_engine_threads)
+    PUBLIC murmur_engine_chat murmur_engine_threads murmur_states murmur_version)
   target_compile_definitions(murmur_engine_partners PRIVATE
     $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
-  target_include_directories(murmur_engine_partners SYSTEM PRIVATE ${murmur_llama_cpp}/src)
+  target_include_directories(murmur_engine_partners SYSTEM PRIVATE ${murmur_llama_cpp}/src
+    ${murmur_llama_cpp}/tools/mtmd)
   # Its time goes to ggml and the kernel.
   target_compile_options(murmur_engine_partners PRIVATE $<$<CONFIG:Release>:-O1>)
   murmur_unity_build(murmur_engine_partners)

@@ -13,6 +13,7 @@
 #include "giving_way.h"
 #include "hooks.h"
 #include "partners.h"
+#include "states/keeper.h"
 #include "text_pairs.h"
 
 namespace murmur {
@@ -58,6 +59,7 @@ void adapt_routes(server_routes& routes) {
   }
   count_open_requests(routes);
   partners::adapt(routes);
+  states::adapt(routes);
 }
 
 common_json format_error(const std::string& message, int type) {

@@ -24,6 +24,7 @@
 #include "platform/sockets.h"
 #include "quantise.h"
 #include "rpc_worker.h"
+#include "states/keeper.h"
 #include "text_pairs.h"
 
 int llama_server(int argc, char** argv);  // llama.cpp's complete server
@@ -118,6 +119,7 @@ int run_engine(int argc, char** argv) {
   platform::set_variable("GGML_NO_BACKTRACE", "1");
   install_hooks();
   take_fixed_threads(argc, argv);
+  states::take_flags(argc, argv);
   partners::take_flags(argc, argv);
   take_no_picture_urls(argc, argv);
   const std::string_view first = argc > 2 ? argv[2] : "";

@@ -66,6 +66,16 @@ bool OwnGraphs::exists() { return own_graphs != nullptr; }
 
 void compute_with(EngineThreads& threads) { in_use = &threads; }
 
+std::string take_value(int& argc, char** argv, std::string_view name) {
+  std::string value;
+  for (const std::string_view flag : std::vector(argv, argv + argc)) {
+    if (flag.starts_with(name) && take_switch(argc, argv, flag)) {
+      value = flag.substr(name.size());
+    }
+  }
+  return value;
+}
+
 bool take_switch(int& argc, char** argv, std::string_view flag) {
   const auto rest = static_cast<int>(std::remove(argv, argv + argc, flag) - argv);
   return std::exchange(argc, rest) != rest;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -60,6 +61,8 @@ void take_fixed_threads(int& argc, char** argv);
 
 /// Removes a flag from the arguments, and returns whether it was there.
 bool take_switch(int& argc, char** argv, std::string_view flag);
+/// Does the same for a flag that begins with `name`, such as "--mtp=", and returns the rest of it.
+std::string take_value(int& argc, char** argv, std::string_view name);
 
 ggml_status compute_on_free_cores(ggml_cgraph* graph, ggml_cplan* plan);
 

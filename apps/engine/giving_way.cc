@@ -12,26 +12,13 @@
 #include <string>
 #include <utility>
 
+#include "computing_routes.h"
 #include "engine_threads.h"
 #include "hooks.h"
 #include "partners.h"
 
 namespace murmur {
 namespace {
-
-/// All routes that make the model compute.
-constexpr std::array kComputingRoutes{
-    &server_routes::post_infill,
-    &server_routes::post_completions,
-    &server_routes::post_completions_oai,
-    &server_routes::post_chat_completions,
-    &server_routes::post_responses_oai,
-    &server_routes::post_transcriptions_oai,
-    &server_routes::post_anthropic_messages,
-    &server_routes::post_embeddings,
-    &server_routes::post_embeddings_oai,
-    &server_routes::post_rerank,
-};
 
 GivingWay& giving_way() {
   static auto* one = new GivingWay();  // a thread may still compute while the process ends
@@ -102,6 +89,11 @@ void count_open_requests(server_routes& routes) {
       return response;
     };
   }
+}
+
+bool is_for_node(const common_params& params) {
+  const auto is_socket = [](const std::string& name) { return name.ends_with(".sock"); };
+  return !params.api_keys.empty() || std::ranges::all_of(params.hostnames, is_socket);
 }
 
 void install_decode_hook() { hooks::decode.set(decode_while_wanted); }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 
+struct common_params;  // NOLINT(readability-identifier-naming): llama.cpp's
 struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
 
 namespace murmur {
@@ -38,5 +39,8 @@ class GivingWay {
 /// Makes llama.cpp's server break such steps off, if the processor computes them. A background
 /// request has the header `Murmur-Background`.
 void count_open_requests(server_routes& routes);
+
+/// Returns whether only the node that has started the server can reach it.
+[[nodiscard]] bool is_for_node(const common_params& params);
 
 }  // namespace murmur

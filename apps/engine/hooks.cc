@@ -3,6 +3,7 @@
 #include <murmur_hooks.h>
 
 #include "partners.h"
+#include "states/keeper.h"
 
 namespace murmur {
 
@@ -18,6 +19,7 @@ void install_hooks() {
   install_pair_hook();
   install_template_hooks();
   partners::install_hooks();
+  states::install_hooks();
 }
 
 }  // namespace murmur

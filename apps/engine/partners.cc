@@ -19,7 +19,9 @@
 #include "base/encoding.h"
 #include "engine/gguf_shape.h"
 #include "engine_threads.h"
+#include "giving_way.h"
 #include "guessing/writing.h"
+#include "states/keeper.h"
 #include "together/partner.h"
 #include "together/writer.h"
 
@@ -136,9 +138,7 @@ void note_devices(Server& it, const llama_model* weights) {
 void note_context(llama_model* weights, llama_context* context, const common_params& params) {
   Server& it = server();
   note_devices(it, weights);
-  it.is_private = !params.api_keys.empty() ||
-                  std::ranges::all_of(params.hostnames,
-                                      [](const auto& name) { return name.ends_with(".sock"); });
+  it.is_private = is_for_node(params);
   const bool is_as_in_file =
       params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
   if (it.is_private && is_as_in_file && params.sleep_idle_seconds <= 0 &&
@@ -329,24 +329,20 @@ void install_hooks() {
   hooks::note_task.set(note_task);
   hooks::plan_step.set(plan_step);
   hooks::guess.set(guess);
+  states::on_erasure([] {
+    const std::unique_lock lock(server().shop.guesser_mutex, std::try_to_lock);
+    if (lock && server().shop.guesser) { server().shop.guesser->forget(); }
+    if (lock) { server().shop.guesser_task = -1; }
+  });
   hooks::note_hits.set([](int task, std::size_t hits) { writing_of(task)->note_hits(hits); });
 }
 
 void take_flags(int& argc, char** argv) {
-  const auto take_path = [&](std::string_view name) {
-    std::string path;
-    for (const std::string_view flag : std::vector(argv, argv + argc)) {
-      if (flag.starts_with(name) && take_switch(argc, argv, flag)) {
-        path = flag.substr(name.size());
-      }
-    }
-    return path;
-  };
   Server& it = server();
   it.shop.is_forced = it.experience.is_forced = take_switch(argc, argv, "--always-together");
   it.shop.guesses_from_text = !take_switch(argc, argv, "--no-text-guesses");
-  it.small_model_path = take_path("--guesser=");
-  it.head_path = take_path("--mtp=");
+  it.small_model_path = take_value(argc, argv, "--guesser=");
+  it.head_path = take_value(argc, argv, "--mtp=");
   it.guesses = take_switch(argc, argv, "--guess") || !(it.small_model_path + it.head_path).empty();
 }
 

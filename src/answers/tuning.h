@@ -179,6 +179,9 @@ struct Tuning {
     double noticeably_more = 0.02;
     /// Under load, a member takes a better one's work if its accuracy is at most this much lower.
     double nearly_as_good = 0.03;
+    /// A state crosses a home's network in about a tenth of the time in which a processor reads it.
+    double spared_by_fetching = 0.9;
+    double unknown_read_per_s = 50;
   } choice;
 
   /// How a node learns the reliability of models (trust/reliability.h, trust/panel.h).

@@ -35,6 +35,8 @@ constexpr auto kCommands = std::to_array<Command>(
      {"keys", "Show or change the keys of the cluster", keys_command},
      {"ask", "Ask a node one question", ask_command},
      {"chat", "Chat with a node", chat_command},
+     {"launch", "Start a coding agent that uses the node: codex or claude", launch_command},
+     {"forget", "Erase all chats that the models of this device have read", forget_command},
      {"library", "Keep a folder of documents on the node, to ask about it", library_command},
      {"batch", "Apply a prompt to each line, row or file, on all devices", batch_command},
      {"service", "Turn the node's automatic start on or off", service_command},

@@ -49,6 +49,8 @@ struct BuildInfo {
 [[nodiscard]] int rm_command(const CommandLine& line);
 [[nodiscard]] int ask_command(const CommandLine& line);
 [[nodiscard]] int chat_command(const CommandLine& line);
+[[nodiscard]] int launch_command(const CommandLine& line);
+[[nodiscard]] int forget_command(const CommandLine& line);
 [[nodiscard]] int library_command(const CommandLine& line);
 [[nodiscard]] int batch_command(const CommandLine& line);
 [[nodiscard]] int demo_command(const CommandLine& line);

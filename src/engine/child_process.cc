@@ -100,7 +100,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const asio::any_io_exe
   if (!lines || (channel != nullptr && !(streams.first && streams.second))) {
     return lacks_descriptors();
   }
-  command.input = streams.first.descriptor();
+  if (channel != nullptr) { command.input = streams.first.descriptor(); }
   command.output = (channel != nullptr ? streams.second : lines).descriptor();
   command.errors = lines.descriptor();
   const auto child = platform::Child::start(command);

@@ -49,6 +49,7 @@ struct EngineInfo {
   int process = 0;                ///< of a server that the node has started; otherwise 0
   std::string props = {};         ///< such a server's answer to GET /props
   double gpu_share = 1;           ///< of the weights, if it uses one; 1 if the server does not say
+  bool has_states = false;        ///< it is the bundled one, with a prompt cache
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its
@@ -58,6 +59,9 @@ struct Query {
   std::string path;            ///< a path of llama-server's API
   std::shared_ptr<const std::string> body = nullptr;
 };
+
+/// The route by which a node speaks to its own engine's store of states; clients cannot reach it.
+inline constexpr const char* kStatesRoute = "/props";
 
 /// Receives an engine's events, always on the node's thread and never from inside a call to the
 /// engine.

@@ -103,6 +103,8 @@ struct EngineJob {
   openai::ServerAdapter adapter;
   std::uint32_t choice = 0;             // index of the current answer
   std::uint32_t completion_tokens = 0;  // of the earlier answers
+  std::string chat_body;                // as it was sent, if it may have to be shortened next time
+  std::string answer;                   // to that
   bool proposals_cut = false;
   prompt::Truncated truncated;
   bool told_truncated = false;
@@ -126,6 +128,8 @@ struct EngineJob {
 /// only one.
 [[nodiscard]] std::uint32_t choices_of(const EngineJob& job);
 [[nodiscard]] bool is_chat(const EngineJob& job);
+/// Returns the header that tells the bundled engine whose state the job leaves.
+[[nodiscard]] std::pair<std::string, std::string> state_header(const EngineJob& job);
 /// Returns whether the answer comes in one piece, never as a stream.
 [[nodiscard]] bool is_whole(const prompt::Generation& generation);
 /// Returns whether `words` appear anywhere in the client's request.

@@ -195,7 +195,9 @@ class EngineJobs::Impl {
     if (jobs_.empty()) { return Awaited::Nothing; }
     const bool any_whole = std::any_of(jobs_.begin(), jobs_.end(), [this](const auto& entry) {
       const EngineJob& job = *entry.second;
-      const bool reads_silently = job.has_media || !traits_.fields.progress;
+      const bool may_fetch =
+          std::visit([](const auto& it) { return !it.holders.empty(); }, *job.generation);
+      const bool reads_silently = job.has_media || may_fetch || !traits_.fields.progress;
       return is_whole(*job.generation) || job.asks_whole || (reads_silently && !job.was_heard);
     });
     return any_whole ? Awaited::Whole : Awaited::Event;
@@ -280,8 +282,10 @@ class EngineJobs::Impl {
       const auto passes = [&](const std::string& event) { return pass_on(*job, name, event); };
       return std::ranges::all_of(job->adapter.events_of(data), passes);
     };
+    if (info_ && info_->has_states && is_worth_reading_ahead(*job)) { job->chat_body = body; }
     auto request = generation_request(*job, std::move(body), traits_.dialect);
     if (!request) { co_return end(*job, request.error()); }
+    if (info_ && info_->has_states) { request->headers.emplace_back(state_header(*job)); }
     auto exchange =
         has_siblings(*job, traits_.sharing)
             ? shared_.stream(job, std::move(*request), std::move(on_event), traits_.sharing)
@@ -393,6 +397,7 @@ class EngineJobs::Impl {
     if (delta) {
       job.was_heard = job.was_heard || delta->event || delta->tokens > 0;
       delta->choice = job.choice;
+      if (!job.chat_body.empty()) { job.answer += delta->text; }
       sink_.on_generated(job.id, std::move(*delta));
     }
     return !job.ended && !job.cancelled;
@@ -428,11 +433,37 @@ class EngineJobs::Impl {
         co_await write_choice(job);
         co_return;
       }
+      if (!job->chat_body.empty()) { tasks_.spawn(read_ahead(job)); }
       end(*job, std::move(how));
     } else {
       Failure failure = std::get<Failure>(how);
       co_await fail(job, std::move(failure));
     }
+  }
+
+  static bool is_worth_reading_ahead(const Job& job) {
+    const prompt::ChatGeneration* const chat = chat_of(job);
+    return may_be_truncated(job) && !job.has_media &&
+           (chat == nullptr || !chat->prompt.proposals) &&
+           !std::visit([](const auto& it) { return it.is_background; }, *job.generation);
+  }
+
+  /// Tells the engine what is left of the chat if its next turn overflows the context. The engine
+  /// reads that while it is idle.
+  asio::awaitable<void> read_ahead(JobPtr job) {
+    if (!info_) { co_return; }
+    const openai::TruncatableChat next =
+        openai::TruncatableChat(job->chat_body).with_next_turn(job->answer);
+    const TurnBudget budget{info_->context_tokens, template_tokens_};
+    ClientGroup::Member asking(beside_, callbacks_.connect(EngineQueries::kSilenceMax));
+    TokenCounter counter(asking.client(), traits_.counting, traits_.fields.model);
+    const auto cut = co_await fit_turns(counter, next, budget);
+    if (cut.dropped == 0 || !info_) { co_return; }
+    net::HttpRequest request{.method = "POST", .target = "/v1/chat/completions"};
+    request.body = next.body(cut);
+    request.headers.emplace_back(state_header(*job));
+    request.headers.emplace_back("Murmur-Ahead", "1");
+    std::ignore = co_await asking.client().fetch(std::move(request), kWholeBytesMax);
   }
 
   /// Ends a job with a failure that the engine's death may explain better: if it died, was_lost()

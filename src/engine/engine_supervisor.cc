@@ -37,6 +37,7 @@ constexpr Duration kLoadingMax = std::chrono::minutes(15);  // for a large model
 /// For weights that cross a slow network. A lender that falls silent ends the wait much earlier.
 constexpr Duration kLendingMax = std::chrono::hours(12);
 constexpr Duration kStopGrace = std::chrono::seconds(5);
+constexpr Duration kSavingMax = std::chrono::seconds(60);
 constexpr Duration kKilledMax = std::chrono::seconds(5);
 constexpr Duration kLookAtSocketEvery = std::chrono::seconds(1);
 constexpr Duration kGpuResetTime = std::chrono::seconds(3);  // a driver needs it to come back
@@ -151,6 +152,7 @@ class EngineSupervisor::Impl {
     stopping_ = true;
     changed_.cancel();
     client_.abort();
+    co_await save_states();
     if (child_) { child_->terminate(kStopGrace); }
     co_await tasks_.drained();
     child_.reset();
@@ -178,6 +180,16 @@ class EngineSupervisor::Impl {
   }
 
  private:
+  asio::awaitable<void> save_states() {
+    if (!std::exchange(has_states_, false) || !child_ || exit_ || !kill_reason_.empty() ||
+        child_->is_stopped()) {
+      co_return;
+    }
+    net::HttpClient client(executor_, unix_endpoint(socket_path_), {.silence = kSavingMax});
+    net::HttpRequest request{.method = "POST", .target = kStatesRoute, .body = "save"};
+    std::ignore = co_await client.fetch(std::move(request), 1024);
+  }
+
   /// Counts the model, its projector, and `more` bytes.
   [[nodiscard]] bool has_room(std::uint64_t more) const {
     const auto shape = read_shape(config_.model_path, config_.slots);
@@ -345,12 +357,17 @@ class EngineSupervisor::Impl {
     platform::remove_file(socket_path_);  // left by an earlier run; the server could not bind to it
     exit_.reset();
     kill_reason_ = {};
-    auto child = ChildProcess::start(
-        executor_, command(),
-        {handlers_.on_line, [this](const ChildExit& exit) {
-           exit_ = exit;
-           changed_.cancel();
-         }});
+    has_states_ = false;
+    // Other users could read the key in an argument, and other children in the environment.
+    auto [key, to_key] = platform::File::pipe();
+    std::ignore = std::exchange(to_key, {}).write(config_.states.key);
+    ChildCommand with_key = command();
+    with_key.input = key.descriptor();
+    auto child = ChildProcess::start(executor_, std::move(with_key),
+                                     {handlers_.on_line, [this](const ChildExit& exit) {
+                                        exit_ = exit;
+                                        changed_.cancel();
+                                      }});
     if (!child) { co_return child.error(); }
     child_ = std::move(*child);
     auto info = co_await wait_until_ready();
@@ -385,6 +402,7 @@ class EngineSupervisor::Impl {
     info->reads_ahead = !stock_ && can_read_ahead(config_, model_);
     std::string anything = every_kind_of_character();
     const auto tokens = co_await tokenize(client_, std::move(anything));
+    has_states_ = info->has_states = !stock_ && (cache > 0 || config_.states.quota_bytes > 0);
     if (tokens) { co_return *info; }
     if (exit_ || stopping_) { co_return Error{why_it_ended()}; }
     co_return Error{"the tokenizer of " + config_.model_path +
@@ -455,6 +473,7 @@ class EngineSupervisor::Impl {
   net::HttpClient client_;
   GgufSummary model_;
   bool is_on_disk_ = false;
+  bool has_states_ = false;         // and has loaded its model
   std::optional<split::Card> gpu_;  // the one that the engine uses
   std::optional<split::Card> spare_gpu_;  // one that has worked, and was left
   std::optional<Instant> gpu_failed_at_;

@@ -229,6 +229,10 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
                                                     : "--guesser=" + config.guesser_path);
     if (!config.mtp_path.empty()) { arguments.push_back("--mtp=" + config.mtp_path); }
   }
+  if (const StatePlace& it = config.states; !it.folder.empty()) {
+    arguments.insert(arguments.end(), {"--states=" + it.folder, "--own-states=" + it.scratch,
+                                       "--states-quota=" + std::to_string(it.quota_bytes)});
+  }
   if (config.threads > 0) {
     arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});
   }

@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "engine/gguf_check.h"
 #include "engine/gguf_shape.h"
+#include "engine/state_folder.h"
 #include "platform/process.h"
 
 namespace murmur::engine {
@@ -56,6 +57,7 @@ struct EngineConfig {
   std::string mtp_path = {};       ///< the file with the model's MTP head, maybe its own; or empty
   std::optional<split::Card> card = {};
   split::CardShare on_card = {};  ///< these follow the lent layers; without those llama.cpp chooses
+  StatePlace states = {};         ///< the engine reads the key from its standard input
 };
 
 inline constexpr std::uint64_t kGuesserTokens = 4096;
@@ -81,8 +83,8 @@ inline constexpr std::uint64_t kGrownContextMax = 16'384;
 /// Returns the limit of the prompt cache: the configured one, or a third of what remains of
 /// `free_bytes` once the model and its slots are loaded, from 32 MiB to 8 GiB. Other programs keep
 /// the rest. What a graphics card holds does not count.
-/// The cache takes its memory only as it fills. A model with lent layers has none, because each
-/// prompt would cross the network to get there.
+/// The cache takes its memory only as it fills. A model with lent layers has none, because its
+/// head has no memory to spare: its states go to the disk.
 [[nodiscard]] std::uint32_t prompt_cache_mib(const EngineConfig& config, const GgufSummary& model,
                                              std::optional<std::uint64_t> free_bytes);
 

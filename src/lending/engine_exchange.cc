@@ -14,10 +14,10 @@ namespace asio = boost::asio;
 
 struct EngineExchange::State {
   using Ptr = std::shared_ptr<State>;
-  static constexpr const char* kService = "read";
   static constexpr std::size_t kTicketBytesMax = 1024;
 
   BulkNetwork* network;
+  std::string service;
   OnCall on_call;
   std::map<std::string, Member> members = {};
   std::map<std::string, std::weak_ptr<Relay>> calls = {};
@@ -30,7 +30,7 @@ struct EngineExchange::State {
         Relay{std::move(stream), net::StreamSocket(self->network->executor())});
     const std::string ticket = "#" + std::to_string(++self->calls_ever);
     self->calls[ticket] = relay;
-    self->on_call(ticket);
+    self->on_call(ticket, relay->stream.peer_name());
     co_await relay->stream.ended();
     self->calls.erase(ticket);
   }
@@ -44,7 +44,7 @@ struct EngineExchange::State {
     }
     std::shared_ptr<Relay> relay;
     if (self->members.contains(ticket)) {
-      auto calling = self->network->call(self->members.at(ticket), kService, {});
+      auto calling = self->network->call(self->members.at(ticket), self->service, {});
       auto call = co_await std::move(calling);
       if (!call) { co_return; }
       relay = std::make_shared<Relay>(
@@ -76,13 +76,15 @@ struct EngineExchange::State {
   }
 };
 
-EngineExchange::EngineExchange(BulkNetwork& network, std::string place, OnCall on_call)
+EngineExchange::EngineExchange(BulkNetwork& network, std::string service, std::string place,
+                               OnCall on_call)
     : network_(network),
-      state_(std::make_shared<State>(State{&network, std::move(on_call)})) {
+      state_(std::make_shared<State>(State{&network, service, std::move(on_call)})) {
   network.spawn(State::accept_engines(state_, std::move(place)));
-  network.serve(State::kService, [state = state_](BulkStream stream, const boost::json::object&) {
-    return State::take_call(state, std::move(stream));
-  });
+  network.serve(std::move(service),
+                [state = state_](BulkStream stream, const boost::json::object&) {
+                  return State::take_call(state, std::move(stream));
+                });
 }
 
 EngineExchange::~EngineExchange() {

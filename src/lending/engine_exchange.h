@@ -9,15 +9,15 @@
 
 namespace murmur::lending {
 
-/// Connects this node's engine to those of members, over the service `read`. The engine opens a
+/// Connects this node's engine to those of members, over one service. The engine opens a
 /// local socket and sends a ticket on one line; all further bytes are the engines' own.
 class EngineExchange {
  public:
   /// Called on the network's thread when a member's engine calls.
-  using OnCall = std::function<void(const std::string& ticket)>;
+  using OnCall = std::function<void(const std::string& ticket, const std::string& caller)>;
 
   /// `network` must outlive it. Without a socket at `place`, the engine reaches nobody.
-  EngineExchange(BulkNetwork& network, std::string place, OnCall on_call);
+  EngineExchange(BulkNetwork& network, std::string service, std::string place, OnCall on_call);
   ~EngineExchange();
   EngineExchange(const EngineExchange&) = delete;
   EngineExchange& operator=(const EngineExchange&) = delete;

@@ -358,17 +358,6 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
   return goes_on;
 }
 
-namespace {
-
-/// Returns whether members that the run has not asked may help to read its prompts.
-bool allows_partners(const moa::Plan& plan) {
-  return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
-         !plan.strategy.name.starts_with("minion") &&
-         !(plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty()));
-}
-
-}  // namespace
-
 void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartAttempt& start,
                                Effects& out) {
   if (auto barred = own_model_barred(node_, active.run.plan())) {
@@ -390,6 +379,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
                                             demand, line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
+    if (!active.run.plan().background) { note_reader(node_, node_.self.id, task.prompt); }
     return;
   }
   end_at_once(now, active, start.attempt, {.failure = std::get<Failure>(std::move(offered))});
@@ -422,6 +412,7 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
       call,
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
+  if (!is_background && !gives_way) { note_reader(node_, start.state->proposer, task.prompt); }
   prompt::Sampling sampling = task.sampling;
   // The peer does not know whom this node's owner has excluded. One that was named by hand, whose
   // engine is not known, may belong to another cluster.

@@ -209,7 +209,7 @@ const PeerInfo* ClusterState::peer_info(std::string_view name) const {
 }
 
 void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
-  tell_load(now, report.load, out);
+  tell_load(now, report, out);
   wanted_.memory = report.memory;
   wanted_.model = report.model;
   wanted_.model_hash = report.model_hash;
@@ -234,8 +234,8 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   announce_due(now, out);
 }
 
-void ClusterState::tell_load(Instant now, const wire::Load& load, Effects& out) {
-  std::string bytes = wire::encode_load(load);
+void ClusterState::tell_load(Instant now, const SelfReport& report, Effects& out) {
+  std::string bytes = wire::encode_load(report.load) + wire::encode_chats(report.chats);
   if (bytes == load_told_) { return; }
   load_told_ = bytes;
   (void)hear(now, membership::LoadChanged{std::move(bytes)}, out);
@@ -318,6 +318,7 @@ void ClusterState::note(Instant now, const membership::ProbeAnswered& answered,
   if (const auto load = wire::decode_load(answered.payload)) {
     found->second.load = load;
     found->second.load_at = now;
+    found->second.chats = wire::chats_after_load(answered.payload);
   }
 }
 

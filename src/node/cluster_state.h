@@ -70,6 +70,7 @@ struct PeerInfo {
   std::optional<Duration> round_trip;  ///< of the last probe that was answered directly
   std::optional<Instant> heard_at;     ///< when it last answered anything
   Instant vouched_until = {};  ///< it has refuted a suspicion, so a new one does not stop its work
+  std::vector<std::uint32_t> chats = {};  ///< that it has read, and whose states it may give
 };
 
 // These say how a change in the cluster affects the peers that this node may ask.
@@ -108,6 +109,7 @@ struct SelfReport {
   double own_share = 0;  ///< share of its slots' time for its own user's work
   wire::Load load;
   membership::MemoryFacts memory = {};
+  std::vector<std::uint32_t> chats = {};
 };
 
 /// This node's part in the cluster, between NodeCore and Membership. It reads the metadata and the
@@ -156,7 +158,7 @@ class ClusterState {
   void announce_due(Instant now, Effects& out);
   /// Announces a change of own_ without waiting for the announcer.
   void announce_at_once(Instant now, Effects& out);
-  void tell_load(Instant now, const wire::Load& load, Effects& out);
+  void tell_load(Instant now, const SelfReport& report, Effects& out);
 
   void note(Instant now, const membership::MemberChanged& changed, std::vector<PeerChange>& out);
   void note(Instant now, const membership::ProbeAnswered& answered, std::vector<PeerChange>& out);

@@ -4,9 +4,11 @@
 #include <string>
 #include <utility>
 
+#include "answers/prompt/chat_keys.h"
 #include "answers/prompt/token_estimate.h"
 #include "base/result.h"
 #include "base/say.h"
+#include "node/wire/load.h"
 
 namespace murmur::node {
 
@@ -193,7 +195,9 @@ void JobDispatcher::record_speeds(const Ended& job) {
   const double cached = std::min(end.usage.cached_tokens, end.usage.prompt_tokens);
   const double work =
       std::min(prompt::reading_work(end.usage.prompt_tokens) - prompt::reading_work(cached), 1e9);
-  speeds_.record(was_read_ahead || !end.read_with.empty() ? 0 : static_cast<std::uint32_t>(work),
+  // The wait may also have been for a state, from the disk or from a member.
+  const bool tells_pace = !was_read_ahead && end.read_with.empty() && cached <= 8 * work;
+  speeds_.record(tells_pace ? static_cast<std::uint32_t>(work) : 0,
                  end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
                  end.timings.decode_time);
 }
@@ -267,9 +271,24 @@ std::vector<JobOwner> JobDispatcher::start_waiting(Instant now, Effects& out) {
   return owners;
 }
 
+void JobDispatcher::note_chat(const prompt::Generation& generation) {
+  const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
+  if (chat == nullptr || !chat->sampling.may_share || chat->is_background ||
+      chat->prompt.proposals) {
+    return;
+  }
+  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*chat->prompt.conversation);
+  for (const prompt::ChatKey& it : keys) { std::erase(shared_chats_, it.hash); }
+  if (!keys.empty()) { shared_chats_.push_back(keys.back().hash); }
+  if (shared_chats_.size() > wire::kAnnouncedChatsMax) {
+    shared_chats_.erase(shared_chats_.begin());
+  }
+}
+
 void JobDispatcher::start(Instant now, JobId id, std::vector<JobOwner>& owners, Effects& out) {
   Job& job = jobs_.at(id);
   job.started_at = now;
+  note_chat(*job.generation);
   out.actions.emplace_back(StartJob{id, std::exchange(job.generation, nullptr)});
   owners.push_back(job.owner);
 }

@@ -127,7 +127,12 @@ class JobDispatcher {
     return speeds_.after(now - wrote_at_);
   }
   /// The engine has another model.
-  void forget_speeds() { speeds_ = {}; }
+  void forget_model() {
+    speeds_ = {};
+    shared_chats_.clear();
+  }
+  /// Returns the keys of the latest chats that the engine has read, and that members may see.
+  [[nodiscard]] const std::vector<std::uint32_t>& shared_chats() const { return shared_chats_; }
   /// Records the speeds of a finished job, from the engine's figures where it has them.
   void record_speeds(const Ended& job);
   /// Returns whether it has no jobs but spare ones and those of batches.
@@ -155,6 +160,7 @@ class JobDispatcher {
     bool is_background = false;
   };
 
+  void note_chat(const prompt::Generation& generation);
   [[nodiscard]] static Ended account(Instant now, const Job& job);
   JobId remember(Instant now, JobOwner owner, prompt::Generation&& generation,
                  const JobQueued& queued, Effects& out);
@@ -173,6 +179,7 @@ class JobDispatcher {
   std::deque<JobId> background_;  // among jobs_; each waits to become spare
   std::size_t background_count_ = 0;  // those, and the ones that have started
   IdSequence<JobId> ids_;
+  std::vector<std::uint32_t> shared_chats_;  // the oldest first
 };
 
 }  // namespace murmur::node

@@ -116,6 +116,12 @@ std::vector<moa::Member> KnownMembers::for_background(Instant now, moa::Topic to
   return members;
 }
 
+std::vector<std::uint32_t> KnownMembers::chats_of(NodeId member) const {
+  if (member == self_.id) { return dispatcher_.shared_chats(); }
+  const PeerInfo* const info = cluster_ ? cluster_->peer_info(peers_.name(member)) : nullptr;
+  return info != nullptr ? info->chats : std::vector<std::uint32_t>();
+}
+
 void KnownMembers::forget_call(NodeId peer, Instant begun_at) {
   if (cluster_) { cluster_->forget_call(peers_.name(peer), begun_at); }
 }

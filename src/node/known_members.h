@@ -42,6 +42,8 @@ class KnownMembers {
   /// Returns the member with this name, if it can take a line of a batch now.
   [[nodiscard]] std::optional<moa::Member> for_background(Instant now, const std::string& name,
                                                           document::Script script) const;
+  /// Returns the keys of the chats whose states a member may give to others.
+  [[nodiscard]] std::vector<std::uint32_t> chats_of(NodeId member) const;
   /// See ClusterState::forget_call(). Requires that the peer is in the table.
   void forget_call(NodeId peer, Instant begun_at);
   /// Requires that `member` is this node or in the table of peers.

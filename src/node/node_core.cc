@@ -195,7 +195,7 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
 }
 
 void NodeCore::on(Instant /*now*/, const EngineReady& input, Effects& /*out*/) {
-  if (engine_.model != input.model) { dispatcher_.forget_speeds(); }
+  if (engine_.model != input.model) { dispatcher_.forget_model(); }
   if (engine_.model != input.model || engine_.model_hash != input.model_hash) {
     exam_answers_.forget();
   }

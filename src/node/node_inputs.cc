@@ -157,7 +157,8 @@ SelfReport NodeCore::self_report(Instant now) const {
           .decode_tokens_per_s = dispatcher_.speeds(now).decode(),
           .own_share = dispatcher_.queue().own_load(now),
           .load = load(now),
-          .memory = memory_};
+          .memory = memory_,
+          .chats = audience().names() ? std::vector<std::uint32_t>() : dispatcher_.shared_chats()};
 }
 
 namespace {

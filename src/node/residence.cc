@@ -73,10 +73,18 @@ void Residence::keep(Instant now, const std::string& model, std::optional<Durati
   it.used_at = now;
 }
 
+void Residence::rest() {
+  Model& own = models_.at(kOwn);
+  if (own.phase != Phase::Open || own.leaving || own.is_busy() || own.use.is_fixed) { return; }
+  own.leaving = {Order::What::Close, kOwn, Why::Idle};
+  own.rests = true;
+}
+
 void Residence::loaded(Instant now, const std::string& model) {
   Model& it = models_.at(model);
   if (it.phase == Phase::Loading) { it.load_time = now - it.load_began; }
   it.phase = Phase::Open;
+  it.rests = false;
   it.retry.succeed();
   if (std::exchange(it.begins_turn, false)) { turn_began_ = now; }
 }
@@ -157,7 +165,7 @@ std::vector<std::string> Residence::wanted_models(Instant now) {
                      it.demand() == Why::User ? it.since : it.deferred_since.value_or(now));
   });
   const Model& own = models_.at(kOwn);
-  if (names.empty() && own.phase == Phase::Absent && own.use.version != 0 &&
+  if (names.empty() && own.phase == Phase::Absent && own.use.version != 0 && !own.rests &&
       (may_load(now, kOwn) || has_come(now, own.retry.end(now)))) {
     names.emplace_back(kOwn);
   }

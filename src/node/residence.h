@@ -85,6 +85,8 @@ class Residence {
   void loaded(Instant now, const std::string& model);
   void failed(Instant now, const std::string& model);
   void unloaded(const std::string& model);
+  /// Unloads the own model if it is idle, until a job needs it.
+  void rest();
   /// While this is set, all guests leave and only search models are loaded.
   void vacate(bool is_set) { is_vacating_ = is_set; }
 
@@ -114,6 +116,7 @@ class Residence {
     std::optional<Instant> deferred_since;  // its background work has waited for a load
     Backoff retry{kTurnMin, kUsualStay};
     std::optional<Order> leaving;  // set from the decision until it is absent
+    bool rests = false;            // it is not loaded unasked
     bool begins_turn = false;      // once it is loaded
 
     [[nodiscard]] bool is_busy() const { return use.users.all() + use.background.all() > 0; }

@@ -2,10 +2,44 @@
 
 #include <algorithm>
 
+#include "answers/prompt/chat_keys.h"
 #include "answers/trace/reading_report.h"
 #include "node/peer_choice.h"
 
 namespace murmur::node {
+
+namespace {
+
+std::uint64_t memory_key(NodeId member, const prompt::ChatKey& chat) {
+  return (std::uint64_t{chat.hash} << 32U) + member.value;
+}
+
+}  // namespace
+
+bool allows_partners(const moa::Plan& plan) {
+  return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
+         !plan.strategy.name.starts_with("minion") &&
+         !(plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty()));
+}
+
+void note_reader(const NodeParts& node, NodeId member, const prompt::Prompt& prompt) {
+  if (prompt.proposals) { return; }
+  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*prompt.conversation);
+  if (!keys.empty()) { node.memory.read(memory_key(member, keys.back()), member); }
+}
+
+moa::Cluster::Cached RunCluster::cached_on(const moa::Member& member) {
+  Cached cached;
+  const std::vector<std::uint32_t> announced = node_.members.chats_of(member.node);
+  for (const prompt::ChatKey& it : prompt::chat_keys(asker_.run.conversation())) {
+    const bool is_announced = std::ranges::count(announced, it.hash) > 0;
+    if (is_announced || node_.memory.last_read(memory_key(member.node, it))) {
+      cached = {it.tokens,
+                is_announced && node_.shares_with_all && allows_partners(asker_.run.plan())};
+    }
+  }
+  return cached;
+}
 
 moa::Member RunCluster::own() {
   return {.node = node_.self.id,

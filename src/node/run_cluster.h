@@ -36,6 +36,11 @@ struct NodeParts {
 /// How many calls are open to each peer, or how many jobs are at the node's own engine.
 using JobCounts = std::map<NodeId, std::size_t>;
 
+/// Returns whether members that a run has not asked may see its prompts, to help with them.
+[[nodiscard]] bool allows_partners(const moa::Plan& plan);
+/// Notes that a member is asked to read a conversation.
+void note_reader(const NodeParts& node, NodeId member, const prompt::Prompt& prompt);
+
 /// Shows one run the nodes that it may ask, at one moment.
 class RunCluster final : public moa::Cluster {
  public:
@@ -59,6 +64,7 @@ class RunCluster final : public moa::Cluster {
   moa::ReadingMemory& memory() override { return node_.memory; }
   std::vector<moa::Dispute>& disputes() override { return node_.disputes; }
   std::size_t runs_at_once() override { return asker_.runs_at_once; }
+  Cached cached_on(const moa::Member& member) override;
 
  private:
   [[nodiscard]] std::vector<moa::Member> background_members() const;

@@ -132,9 +132,9 @@ void remove_left_over(const fs::path& parent) {
 
 }  // namespace
 
-Result<ScratchFolder> ScratchFolder::make() {
+Result<ScratchFolder> ScratchFolder::make(const std::string& place) {
   std::error_code missing;
-  const fs::path parent = fs::temp_directory_path(missing);
+  const fs::path parent = place.empty() ? fs::temp_directory_path(missing) : fs::path(place);
   if (missing) { return Error{"there is no folder for temporary files; check TMPDIR"}; }
   remove_left_over(parent);
   std::string path;

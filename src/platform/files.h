@@ -43,8 +43,9 @@ class FileLock {
 /// its content. If the process is killed, the next one that makes such a folder deletes it.
 class ScratchFolder {
  public:
-  /// The error names the parent folder and the cause.
-  [[nodiscard]] static Result<ScratchFolder> make();
+  /// Makes it in `place`, or else among the system's temporary files. The error names the parent
+  /// folder and the cause.
+  [[nodiscard]] static Result<ScratchFolder> make(const std::string& place = {});
   ~ScratchFolder();
   ScratchFolder(ScratchFolder&& other) noexcept;
   ScratchFolder& operator=(ScratchFolder&& other) noexcept;

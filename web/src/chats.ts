@@ -1,6 +1,6 @@
 // The conversations. They stay in this browser.
 import { computed, effect, signal } from '@preact/signals';
-import { createStore, del, entries, get, set } from 'idb-keyval';
+import { createStore, del, entries, get, set, setMany } from 'idb-keyval';
 import type { Answer } from './answer.ts';
 import type { Failure } from './coded.ts';
 import { type ChatFile, filesOf } from './documents/files.ts';
@@ -34,6 +34,8 @@ export interface Turn extends Asked {
   stopped?: boolean;
   /** The files for lack of which it has no answer: the node and the browser have lost them. */
   missing?: ChatFile[];
+  /** Whether it came from a file. Its answer then has no links, pictures or HTML. */
+  isImported?: boolean;
 }
 
 export interface Chat {
@@ -61,12 +63,23 @@ export const chats = signal<Chat[]>([]);
 export const current = signal<Chat>(newChat());
 /** Whether the browser refused to keep the last change. */
 export const isFull = signal(false);
-export const titles = computed(() =>
-  chats.value.map(({ id, turns }) => ({
-    id,
-    title: /^.{0,120}/su.exec(turns[0]?.question ?? '')![0],
-  })),
-);
+/** The words that a chat must have to be listed. */
+export const search = signal('');
+const folded = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+
+function hasWords({ turns }: Chat, wanted: string[]): boolean {
+  if (wanted.length === 0) return true;
+  const names = filesOf(turns).map((it) => it.name);
+  const all = folded([...names, ...turns.flatMap((it) => [it.question, it.answer.text])].join('\n'));
+  return wanted.every((word) => all.includes(word));
+}
+
+export const titles = computed(() => {
+  const wanted = folded(search.value).split(/\s+/).filter(Boolean);
+  return chats.value
+    .filter((chat) => hasWords(chat, wanted))
+    .map(({ id, turns }) => ({ id, title: /^.{0,120}/su.exec(turns[0]?.question ?? '')![0] }));
+});
 
 /** The chat that this tab shows, also after it is loaded again. */
 const shown = 'murmur.chat';
@@ -99,6 +112,22 @@ export async function load() {
   if (isUntouched) open(sessionStorage.getItem(shown) ?? '');
   effect(() => sessionStorage.setItem(shown, current.value.id));
   await sweepFiles();
+}
+
+/** Adds chats from elsewhere, under new ids. Returns false, and adds none, if there is no room. */
+export async function adopt(others: Chat[]): Promise<boolean> {
+  const added = others.map((chat) => ({ ...chat, id: newId() }));
+  try {
+    await setMany(
+      added.map((chat) => [chat.id, chat]),
+      store,
+    );
+  } catch {
+    return false;
+  }
+  chats.value = [...added, ...chats.value].sort((a, b) => b.changed - a.changed);
+  for (const { id } of added) news.postMessage(id);
+  return true;
 }
 
 export function begin() {

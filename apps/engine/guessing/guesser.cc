@@ -7,6 +7,8 @@
 #include <cmath>
 #include <utility>
 
+#include "../states/keeper.h"
+#include "../states/store.h"
 #include "base/time.h"
 #include "engine_threads.h"
 #include "platform/machine.h"
@@ -25,6 +27,14 @@ constexpr double kReachMin = 0.02;
 constexpr float kGuessTemperature = 0.8F;
 
 Tokens parent_of(const Tokens& path) { return {path.begin(), path.end() - 1}; }
+
+Tokens with_first_token(Tokens text, const llama_vocab* words) {
+  const Token first = llama_vocab_bos(words);
+  if (llama_vocab_get_add_bos(words) && !text.empty() && text[0] != first) {
+    text.insert(text.begin(), first);
+  }
+  return text;
+}
 
 }  // namespace
 
@@ -61,17 +71,78 @@ void Guesser::start(std::span<const Piece> text) {
   pieces_ = static_cast<std::uint32_t>(text.size());
   constexpr std::size_t kOpeningTokens = 8;  // of an answer and its thoughts
   const Tokens tokens = vocabulary_.tokens_of(text);
-  const bool skips_first = !text_.empty() && llama_vocab_get_add_bos(vocabulary_.words());
-  const auto read = std::span(text_).subspan(skips_first ? 1 : 0);
-  begin_with({tokens.begin() + start_in_window(read, tokens), tokens.end()});
+  if (states::Store* const store = states::store()) { change_state(*store, tokens); }
+  begin_with(continuation(text_, tokens));
   question_end_ = std::max(text_.size(), kOpeningTokens) - kOpeningTokens;
 }
 
-void Guesser::begin_with(Tokens text) {
-  const Token first = llama_vocab_bos(vocabulary_.words());
-  if (llama_vocab_get_add_bos(vocabulary_.words()) && !text.empty() && text[0] != first) {
-    text.insert(text.begin(), first);
+Tokens Guesser::continuation(const Tokens& read, const Tokens& window) const {
+  const bool skips_first = !read.empty() && llama_vocab_get_add_bos(vocabulary_.words());
+  const auto start = start_in_window(std::span(read).subspan(skips_first ? 1 : 0), window);
+  return with_first_token({window.begin() + start, window.end()}, vocabulary_.words());
+}
+
+void Guesser::change_state(states::Store& store, const Tokens& window) {
+  constexpr states::Label kLabel{.is_background = true, .is_guessers = true};
+  forget_guesses();
+  states::Summary held{
+      .tokens = Tokens(text_.begin(), text_.begin() + static_cast<std::ptrdiff_t>(read_)),
+      .question_end = question_end_,
+      .label = kLabel,
+      .bytes = llama_state_seq_get_size(context_.get(), root_),
+      .used_at_s = states::unix_time_s()};
+  if (is_recurrent_) { held.checkpoints.emplace(); }
+  for (const auto& [tokens, it] : checkpoints_) {
+    if (held.checkpoints) { held.checkpoints->push_back(tokens); }
+    held.bytes += it.size();
   }
+  states::Summary next{.tokens = continuation(text_, window), .label = kLabel};
+  std::size_t most = held.usable_for(next) + states::kSlackTokens;
+  states::Id best = 0;
+  const bool saves = store.with_catalogue([&](const states::Catalogue& catalogue) {
+    for (const auto& [id, it] : catalogue.entries()) {
+      if (!it.label.is_guessers) { continue; }
+      const auto usable =
+          it.usable_for({.tokens = continuation(it.tokens, window), .label = kLabel});
+      best = usable > most ? id : best;
+      most = std::max(most, usable);
+    }
+    return catalogue.is_worth_saving(held, next);
+  });
+  const states::StatePtr better = store.load(best);
+  if (saves) {
+    const auto state = std::make_shared<states::State>();
+    state->prompt.tokens = server_tokens(held.tokens, false);
+    for (const auto& [tokens, it] : checkpoints_) {
+      state->prompt.checkpoints.emplace_back(it).n_tokens = static_cast<std::int64_t>(tokens);
+    }
+    state->bytes.resize(llama_state_seq_get_size(context_.get(), root_));
+    llama_state_seq_get_data(context_.get(), state->bytes.data(), state->bytes.size(), root_);
+    store.add(std::move(held), state);
+  }
+  if (!better) { return; }
+  forget();
+  if (llama_state_seq_set_data(context_.get(), better->bytes.data(), better->bytes.size(), root_) >
+      0) {
+    text_ = better->prompt.tokens.get_text_tokens();
+    read_ = text_.size();
+    for (const auto& it : better->prompt.checkpoints) {
+      checkpoints_[static_cast<std::size_t>(it.n_tokens)] = it;
+    }
+    std::fprintf(stderr, "guessing: has loaded the state of %zu tokens\n", read_);
+  }
+}
+
+void Guesser::forget() {
+  forget_guesses();
+  llama_memory_seq_rm(cache_, root_, -1, -1);
+  text_.clear();
+  checkpoints_.clear();
+  read_ = 0;
+}
+
+void Guesser::begin_with(Tokens text) {
+  text = with_first_token(std::move(text), vocabulary_.words());
   forget_guesses();
   const auto same = static_cast<std::size_t>(std::ranges::mismatch(text, text_).in1 - text.begin());
   text_ = std::move(text);

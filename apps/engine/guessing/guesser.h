@@ -15,6 +15,10 @@
 #include "vocabulary.h"
 #include "worth.h"
 
+namespace murmur::states {
+class Store;
+}
+
 namespace murmur::guessing {
 
 /// Returns up to three tokens that may follow a row of the last batch, the likeliest first.
@@ -31,9 +35,11 @@ class Guesser {
       llama_context_params settings = llama_context_default_params());
   explicit Guesser(llama_context_ptr context);
 
-  /// Begins another text. What it shares with the last one is not read again, give or
-  /// take 512 tokens.
+  /// Begins another text. What it shares with the last one, or with one in the store of states, is
+  /// not read again, give or take 512 tokens.
   void start(std::span<const Piece> text);
+  /// Drops the text.
+  void forget();
   /// Adds what the writer has written.
   void confirm(std::span<const Piece> text);
   /// Reads some of the text, or else extends up to `lanes` guesses. Returns false if nothing is
@@ -58,6 +64,9 @@ class Guesser {
     llama_seq_id sequence;
   };
 
+  /// Returns the part of a writer's window with which the text `read` goes on.
+  [[nodiscard]] Tokens continuation(const Tokens& read, const Tokens& window) const;
+  void change_state(states::Store& store, const Tokens& window);
   void begin_with(Tokens text);
   void keep_checkpoint();
   void descend();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <utility>
 
 #include "answers/prompt/token_estimate.h"
@@ -47,6 +48,36 @@ std::vector<Member> candidates_among(std::vector<Member> members, const RunView&
 std::vector<Member> for_choice(std::vector<Member> members, const RunView& run) {
   for (Member& member : members) { member.busy = member.busy && !run.plan.wait_for_all; }
   return members;
+}
+
+std::size_t soonest_copy(const std::vector<Member>& members, std::size_t first,
+                         const RunView& run) {
+  const Member& usual = members[first];
+  if (run.plan.wait_for_all || run.plan.fan_out == 0) { return first; }
+  std::map<std::size_t, double> done;  // the work of reading that each copy is spared
+  double fetched = 0;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (i != first && (members[i].model != usual.model || members[i].claim == Claim::Refuted)) {
+      continue;
+    }
+    const Cluster::Cached cached = run.cluster.cached_on(members[i]);
+    done[i] = prompt::reading_work(static_cast<double>(cached.tokens));
+    if (cached.may_be_fetched) { fetched = std::max(fetched, done[i]); }
+  }
+  if (std::ranges::all_of(done, [](const auto& it) { return it.second == 0; })) { return first; }
+  const double all =
+      prompt::reading_work(static_cast<double>(prompt::estimated_tokens(*run.conversation)));
+  const auto seconds = [&](std::size_t i) {
+    const Member& it = members[i];
+    // A member that was not measured counts as equally fast.
+    const Member& writer = it.write_per_s > 0 && usual.write_per_s > 0 ? it : usual;
+    const double per_s = it.read_per_s > 0 ? it.read_per_s : usual.read_per_s;
+    const double unread = all - std::max(done[i], fetched * kTuning.choice.spared_by_fetching);
+    return it.wait_seconds + writer.seconds - writer.wait_seconds +
+           (unread / (per_s > 0 ? per_s : kTuning.choice.unknown_read_per_s));
+  };
+  for (const auto& [i, work] : done) { first = seconds(i) < seconds(first) ? i : first; }
+  return first;
 }
 
 std::vector<Member> best_of(std::vector<Member> members, const RunView& run, Effort effort,

@@ -89,6 +89,9 @@ struct Prompt {
 
 [[nodiscard]] std::size_t text_bytes(const Prompt& prompt);
 
+/// The device whose user has asked. It decides how long the prompt's state may stay on this one.
+enum class Asker : std::uint8_t { Own, Member, KeepingMember };
+
 /// How to choose the next token and when to stop. The engine's defaults apply to empty fields.
 struct Sampling {
   std::optional<std::uint32_t> max_tokens;
@@ -106,6 +109,7 @@ struct Sampling {
   /// The client has not chosen the temperature, so an engine may take its model's own sampling.
   bool is_default_temperature = false;
   bool may_share = false;  ///< other members may see the prompt, to help read or guess
+  Asker asker = Asker::Own;
 };
 
 /// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
@@ -131,6 +135,7 @@ struct ChatGeneration {
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
   std::string partners = {};   ///< tells the engine how to reach members that may help it read
   std::string guessers = {};   ///< the same for those that may guess
+  std::string holders = {};    ///< and for those that may have its state
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.
@@ -145,6 +150,8 @@ struct PlainGeneration {
   bool may_share = false;      ///< as in Sampling
   std::string partners = {};   ///< as in ChatGeneration
   std::string guessers = {};
+  std::string holders = {};
+  Asker asker = Asker::Own;
 };
 
 using Generation = std::variant<ChatGeneration, PlainGeneration>;

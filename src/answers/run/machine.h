@@ -57,6 +57,13 @@ class Cluster {
   [[nodiscard]] virtual std::vector<Dispute>& disputes() = 0;
   /// Returns how many runs this node has had open at once just now, this one included.
   [[nodiscard]] virtual std::size_t runs_at_once() { return 1; }
+
+  struct Cached {
+    std::size_t tokens = 0;
+    bool may_be_fetched = false;  ///< by another member with the same model
+  };
+  /// Returns how much of the run's conversation a member has probably still in its store.
+  [[nodiscard]] virtual Cached cached_on(const Member& /*member*/) { return {}; }
 };
 
 /// The engines that failed on a run's prompt.

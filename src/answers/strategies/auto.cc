@@ -261,9 +261,12 @@ class Auto final : public Machine {
                              (checks && chance < kTuning.learning.share_compared);
     const auto slow = keeps_panel ? std::nullopt : slow_leader(run, members);
     if (slow) { chosen.members = {*slow}; }
+    if (chosen.members.empty()) { return false; }
+    const std::size_t soonest = soonest_copy(members, chosen.members.front(), run);
+    const bool follows_chat = std::ranges::count(chosen.members, soonest) == 0;
+    if (follows_chat) { chosen.members.front() = soonest; }
     std::vector<Member> panel;
     for (const std::size_t i : chosen.members) { panel.push_back(members[i]); }
-    if (panel.empty()) { return false; }
     const Member& first = panel.front();
     const bool thinks = !checks && !relay_.is_begun(run) && should_think(run, first);
     // A client that asks for thoughts reads along, which it cannot do in a vote.
@@ -284,10 +287,11 @@ class Auto final : public Machine {
     }
     const TaskPtr before = asked_.empty() ? own_text_ : asked_.front();
     Sentence reason =
-        before   ? say("gave_no_answer", before->node)
-        : thinks ? say("thinking_pays", first.name, say_kind(kind))
-        : slow   ? say("too_slow_to_compare", first.name)
-                 : why_under_load(chosen, members).value_or(why_alone(run, first, able, members));
+        before         ? say("gave_no_answer", before->node)
+        : thinks       ? say("thinking_pays", first.name, say_kind(kind))
+        : follows_chat ? say("soonest_for_chat", first.name)
+        : slow         ? say("too_slow_to_compare", first.name)
+               : why_under_load(chosen, members).value_or(why_alone(run, first, able, members));
     if (first.own && !relay_.is_begun(run)) {
       ask_own_model(run, orders, std::move(reason), thinks, SecondOpinion::form_for(run, first));
     } else {
@@ -343,7 +347,7 @@ class Auto final : public Machine {
   std::vector<TaskPtr> last_;   // those of the newest
   std::optional<Poll> poll_;    // empty while one member writes
   std::vector<Member> rivals_;  // among which its members were chosen
-  bool is_crowded_ = false;  // the own model would have joined proposals, but for the load
+  bool is_crowded_ = false;     // the own model would have joined proposals, but for the load
   Relay relay_;
   SecondOpinion second_;
   Sentence why_alone_;

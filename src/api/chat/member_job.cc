@@ -107,12 +107,14 @@ std::string job_text(const NamedJob& job) {
   if (const auto* const propose = std::get_if<wire::Propose>(&job.work)) {
     out.member("choices", prompt::generations_in(propose->form));
     out.member("share", propose->sampling.may_share).member("background", propose->is_background);
+    out.member("keep", propose->sampling.asker == prompt::Asker::KeepingMember);
     return out.end_object().take() + '\n' + proposal_body(*propose);
   }
   const auto& plain = std::get<prompt::PlainGeneration>(job.work);
   const PlainRequest& request = *plain.request;
   out.member("path", request.path).member("think", request.needs_thoughts);
   out.member("share", plain.may_share).member("background", plain.is_background);
+  out.member("keep", plain.asker == prompt::Asker::KeepingMember);
   if (request.keep_alive) { out.member("keep_alive", to_seconds(*request.keep_alive)); }
   return out.end_object().take() + '\n' + request.body;
 }
@@ -123,6 +125,8 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   const Field head = reader.root();
   std::string model(head["model"].text().value_or(""));
   const bool may_share = head["share"].boolean().value_or(false);
+  const auto asker =
+      head["keep"].boolean().value_or(false) ? prompt::Asker::KeepingMember : prompt::Asker::Member;
   const auto choices = head["choices"].whole_number(1, prompt::kChoicesMax).value_or(1);
   const auto keep_alive = keep_alive_in(head);
   if (!keep_alive) { return keep_alive.error(); }
@@ -138,6 +142,7 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
                                              head["think"].boolean().value_or(false), *keep_alive},
                                             asked->generations);
     plain.may_share = may_share;
+    plain.asker = asker;
     plain.is_background = head["background"].boolean().value_or(false);
     plain.is_for_member = true;
     return NamedJob{std::move(model), std::move(plain)};
@@ -147,6 +152,7 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   prompt::ChatGeneration& chat = asked->chat;
   chat.prompt.proposals = asked->murmur.proposals;
   chat.sampling.may_share = may_share;
+  chat.sampling.asker = asker;
   chat.is_background = head["background"].boolean().value_or(false);
   if (choices > 1) {
     prompt::AnswerForm form = chat.form ? *chat.form : prompt::AnswerForm();

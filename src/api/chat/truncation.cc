@@ -90,6 +90,22 @@ std::string TruncatableChat::body(const Cut& cut) const {
   return MemberEdit().set("messages", kept.take()).apply(rest_);
 }
 
+TruncatableChat TruncatableChat::with_next_turn(std::string_view answer) && {
+  constexpr std::size_t kMoreTokens = 64;
+  const auto add = [this](std::string_view role, std::string_view text) {
+    JsonWriter out;
+    out.begin_object().member("role", role).member("content", text).end_object();
+    messages_.push_back({out.take(), prompt::kTokensAroundMessage + prompt::estimated_tokens(text),
+                         false, role == "user"});
+  };
+  std::string question;
+  const std::size_t tokens = kMoreTokens + (messages_.empty() ? 0 : messages_.back().tokens);
+  for (std::size_t i = 0; i < tokens; ++i) { question += " and"; }
+  add("assistant", answer);
+  add("user", question);
+  return std::move(*this);
+}
+
 std::string to_header(const prompt::Truncated& truncated) {
   std::string value;
   for (const auto& [name, part] : kTruncatedParts) {

@@ -38,6 +38,9 @@ class TruncatableChat {
   [[nodiscard]] std::vector<Cut> cuts(std::size_t block_tokens) const;
   /// Returns the chat completion after the cut, without the member `truncation`.
   [[nodiscard]] std::string body(const Cut& cut) const;
+  /// Returns the conversation as it will probably be one turn later: with this answer, and with a
+  /// question that is a little longer than the last one.
+  [[nodiscard]] TruncatableChat with_next_turn(std::string_view answer) &&;
   /// Returns the client's limit to the answer's tokens, if it has one.
   [[nodiscard]] std::optional<std::size_t> max_tokens() const { return max_tokens_; }
 

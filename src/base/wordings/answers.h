@@ -60,6 +60,7 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"thinking_pays", "{node} thought first, because that helps its model with {kind}"},
     {"alone_under_load", "{node} answered alone, because the others have work"},
     {"spread_under_load", "{node} is about as good as {better}, and has less work"},
+    {"soonest_for_chat", "{node} can go on with this chat soonest"},
     {"best_choice", "{node} is the best choice for {kind}"},
     {"best_for_forms", "{node} is the best choice for tools and formats"},
     {"answers_differ", "the answers differ, and {node} is the best choice for {kind}"},

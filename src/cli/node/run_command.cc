@@ -131,9 +131,10 @@ Result<void> stop_if_too_short(const std::string& source, std::uint32_t context_
 /// or that the user cancelled.
 ///
 /// With `context_tokens`, a background node that has fewer is replaced after its answers are done.
-/// Any other node that has fewer is an error.
+/// Any other node that has fewer is an error. The node stays for as long as `hold` lives.
 Result<std::string> node_with(const std::string& model_path,
-                              std::optional<std::uint32_t> context_tokens, AskPlace place) {
+                              std::optional<std::uint32_t> context_tokens, AskPlace place,
+                              std::optional<FileLock>& hold) {
   const Result<std::string> folder = daemon::running_nodes_folder();
   if (!folder) { return folder.error(); }
   if (const auto made = make_private_folders(*folder); !made) { return made.error(); }
@@ -167,6 +168,8 @@ Result<std::string> node_with(const std::string& model_path,
                    " now: " + one_line(health.why_no_model)};
     }
     if (health.status == "ok") {
+      hold.reset();
+      hold = daemon::hold_node(*folder, node->pid);
       return Result<std::string>(boost::system::in_place_value, node->url);
     }
     if (started ? started->has_ended() : !node && turn) {
@@ -210,8 +213,9 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
       {"run",
        "Chats with a model on this device. With a prompt, prints one answer and exits. Pulls\n"
        "the model first if it is not here, and starts a node in the background if no node runs\n"
-       "the model yet. That node stops five minutes after the last question; murmur ps shows it,\n"
-       "and murmur stop stops it. Other devices are asked only with --plan or one of its options.\n"
+       "the model yet. Five minutes after the last question, that node stops, or only unloads\n"
+       "the model if a chat is open. murmur ps shows it, and murmur stop stops it.\n"
+       "Other devices are asked only with --plan or one of its options.\n"
        "Add --plan auto to have code check the model's arithmetic.",
        "[FLAGS] MODEL [PROMPT]... [-]", kRunExample});
   options.add(
@@ -278,8 +282,9 @@ int run_command(const CommandLine& line) {
   }
   if (run->ask.question.layers == 0U) { mention_cluster(run->data_folder); }
   const Result<std::string> folder = models_folder(run->data_folder);
+  std::optional<FileLock> hold;
   const FindNode find_node = [&](AskPlace place) -> Result<NodeAddress> {
-    const Result<std::string> url = node_with(*file, run->context_tokens, place);
+    const Result<std::string> url = node_with(*file, run->context_tokens, place, hold);
     if (!url) { return url.error(); }
     // The model works, so from now on its name is enough.
     if (folder) { models::Store(*folder).link(*file); }

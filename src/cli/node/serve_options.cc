@@ -301,9 +301,12 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
                "such as 4G; 0: none; default: as at the last start, and none at the first"},
               size_into(config.lend_bytes));
   options.add({"--prompt-cache-mb", "MIB",
-               "Memory for prompts that the model has read, which makes further questions on a "
-               "document quick; 0: none; default: a third of what the model leaves free"},
+               "Memory for chats that the model has read, so that it reads only what is new; 0: "
+               "no cache, also on the disk; default: a third of what the model leaves free"},
               integer_into(config.prompt_cache_mib, 0, 1U << 20U));
+  options.add(
+      {"--prompt-disk-mb", "MIB", "Disk space for the chats that leave that memory; 0: none"},
+      integer_into(config.prompt_disk_mib, 0, 1U << 30U));
   options.add_list(
       {"--rpc", "HOST:PORT",
        "Device that runs murmur engine --rpc-worker, and takes part of the model; repeatable"},
@@ -480,6 +483,14 @@ Result<daemon::NodeConfig, Stop> parse_node(
                        "is not mounted yet");
   }
 
+  bool keeps_chats = false;
+  bool keeps_none = false;
+  options.add_switch("--keep-chats", keeps_chats,
+                     "From now on, keep what the model has read over restarts, for 30 days, in "
+                     "files that only you can read. A deleted chat stays there until then, or "
+                     "until murmur forget");
+  options.add_switch("--no-keep-chats", keeps_none, "Switch that off, and delete those files");
+
   options.show_first({"--model", "--name", "--port", "--data", "--lend"});
 
   const Result<Arguments, Stop> arguments = options.parse(line);
@@ -498,6 +509,7 @@ Result<daemon::NodeConfig, Stop> parse_node(
         options.wrong_usage("there is no " + late + " now; mount its disk, or name another").text};
   }
   config.language = user_language();
+  if (keeps_chats || keeps_none) { config.keeps_chats = !keeps_none; }
   if (last && !typed.port) { typed.port = last->api_port; }
   config.port = typed.port.value_or(config.port);
   // Valid: it is one of the choices.

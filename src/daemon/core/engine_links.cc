@@ -43,6 +43,7 @@ void EngineLink::do_without(const Sentence& reason) {
 
 void EngineLink::perform(const node::StartJob& start) {
   constexpr std::uint32_t kGuessedMin = 8;  // tokens
+  constexpr std::size_t kFetchedBytesMin = 512;
   const auto* const chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
   const auto* const plain = std::get_if<prompt::PlainGeneration>(start.generation.get());
   // Siblings come from a vote, which occupies the other members too.
@@ -51,11 +52,17 @@ void EngineLink::perform(const node::StartJob& start) {
           ? chat->sampling.may_share && !chat->is_background && chat->sampling.siblings <= 1
           : plain->may_share && !plain->is_background && plain->generations == 1 &&
                 plain->request->api_format == openai::ApiFormat::Chat;
-  if (!takes_help || (!info_.reads_together && !info_.guesses) || !find_partners_) {
+  if (!takes_help || !(info_.reads_together || info_.guesses || info_.has_states) ||
+      !find_partners_) {
     return engine_->start(start.job, start.generation);
   }
   prompt::Generation shared = *start.generation;
-  std::visit([this](auto& it) { find_partners_(*this, it.partners, it.guessers); }, shared);
+  const bool is_long = prompt::text_bytes(shared) >= kFetchedBytesMin;
+  std::visit(
+      [&](auto& it) {
+        find_partners_(*this, it.partners, it.guessers, is_long ? &it.holders : nullptr);
+      },
+      shared);
   if (chat != nullptr && chat->sampling.max_tokens.value_or(kGuessedMin) < kGuessedMin) {
     std::get<prompt::ChatGeneration>(shared).guessers.clear();
   }
@@ -65,7 +72,7 @@ void EngineLink::perform(const node::StartJob& start) {
 void EngineLink::query(std::string path, std::shared_ptr<const std::string> body,
                        std::function<void(std::variant<openai::EngineReply, Failure>)> done) {
   // Polling must not cause a load. A llama-server that sleeps answers likewise.
-  if (is_set_aside_ && path == "/props" && !info_.props.empty()) {
+  if (is_set_aside_ && path == "/props" && !body && !info_.props.empty()) {
     return done(openai::EngineReply{
         200, openai::MemberEdit().set("is_sleeping", "true").apply(info_.props)});
   }

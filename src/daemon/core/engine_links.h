@@ -55,9 +55,9 @@ class EngineLink final : public engine::EngineSink {
   void set_can_guess(bool can_guess);
 
   [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
-  /// Fills in the partners and the guessers for a job of this engine.
-  using FindPartners =
-      std::function<void(const EngineLink& writer, std::string& partners, std::string& guessers)>;
+  /// Fills in the partners, the guessers and, unless null, the holders for a job of this engine.
+  using FindPartners = std::function<void(const EngineLink& writer, std::string& partners,
+                                          std::string& guessers, std::string* holders)>;
   void find_partners_with(FindPartners find) { find_partners_ = std::move(find); }
   void find_partners_as(const EngineLink& other) { find_partners_ = other.find_partners_; }
 

@@ -176,6 +176,25 @@ void DeviceControl::use_model(const std::string& name, std::function<void(Result
   process_.use_model(*path, std::move(done));
 }
 
+void DeviceControl::widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) {
+  const Result<std::string> path = own_.widen(tokens);
+  if (!path) { return done(path.error()); }
+  path->empty() ? done({}) : process_.use_model(*path, std::move(done));
+}
+
+Result<bool> DeviceControl::keep_chats(std::optional<bool> keeps) {
+  const auto set = keeps ? engine::keep_chats(own_.states_folder(), *keeps) : Result<void>();
+  if (!set) { return set.error(); }
+  return engine::keeps_chats(own_.states_folder());
+}
+
+Result<void> DeviceControl::erase_chats() {
+  if (own_.states_folder().empty()) {
+    return Error{"this node has no data folder; it forgets all chats when it stops"};
+  }
+  return engine::erase_states(own_.states_folder(), engine::Erasure::All);
+}
+
 void DeviceControl::arrange(const http::ArrangeRequest& request, const http::OnArranged& done) {
   arranger_ != nullptr ? arranger_->serve(request, done) : DeviceService::arrange(request, done);
 }

@@ -92,6 +92,9 @@ class DeviceControl final : public http::DeviceService {
   void stop_pull() override { models_.stop_pull(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
+  void widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) override;
+  [[nodiscard]] Result<bool> keep_chats(std::optional<bool> keeps) override;
+  [[nodiscard]] Result<void> erase_chats() override;
   void arrange(const http::ArrangeRequest& request, const http::OnArranged& done) override;
   [[nodiscard]] Result<http::SetupView> set_up(const std::string& step,
                                                const std::string& digits) override {
@@ -110,8 +113,8 @@ class DeviceControl final : public http::DeviceService {
   HostedModel& own_;
   NodeLending* lending_ = nullptr;  // null: the node is in no cluster
   Arranger* arranger_ = nullptr;
-  bool predicts_ = false;           // somebody has asked for speeds
-  bool was_measuring_ = true;       // at the last view
+  bool predicts_ = false;      // somebody has asked for speeds
+  bool was_measuring_ = true;  // at the last view
   Process process_;
   PhoneLink phone_;
 };

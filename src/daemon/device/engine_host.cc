@@ -209,7 +209,7 @@ Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const St
   engine::EngineConfig engine;
   engine.model_path = config.model_path;
   engine.slots = config.slots;
-  engine.context_tokens = config.context_tokens;
+  engine.context_tokens = std::max(config.context_tokens, config.least_context);
   engine.context_may_grow = !config.is_context_set;
   engine.threads = config.threads;
   engine.gpu = config.gpu == "auto" ? engine::GpuUse::Auto
@@ -218,6 +218,7 @@ Result<engine::EngineConfig> engine_config_of(const NodeConfig& config, const St
   if (config.gpu != "off") { engine.card = config.card; }
   engine.prompt_cache_mib = config.prompt_cache_mib;
   engine.stock_program = config.engine_program;
+  if (config.engine_program.empty()) { engine.states = plan.states; }
   engine.rpc_workers = config.rpc_workers;
   engine.memory_bytes = config.memory_bytes;
   engine.extra_arguments = config.engine_arguments;

@@ -230,6 +230,7 @@ Result<void> HostedModel::load_split(WantedModel model) {
 asio::awaitable<Result<void>> HostedModel::use(std::string path) {
   if (stopping_) { co_return Error{say("node_stopping")}; }
   if (loading_) { co_return Error{say("model_loading")}; }
+  if (path != config_.model_path) { config_.least_context = 0; }
   NodeConfig next = config_;
   next.model_path = path;
   // The present model goes on if the new one's file is unusable, or if it can't be placed.
@@ -250,6 +251,7 @@ asio::awaitable<Result<void>> HostedModel::use(std::string path) {
       changed = co_await split->first_attempt();
     }
     if (!changed && !stopping_) {
+      config_.least_context = 0;
       const Result<void> restored = co_await replace(std::move(before));
       if (!restored) { spdlog::error("the node has no model now: {}", restored.error().message); }
     }
@@ -312,6 +314,29 @@ Result<std::string> HostedModel::path() const {
                              config_.has_no_model ? "" : model_source(config_));
 }
 
+Result<std::string> HostedModel::widen(std::uint32_t wanted) {
+  using Path = Result<std::string>;
+  const std::uint32_t present = link_.info().context_tokens;
+  if (present >= wanted) { return Path(boost::system::in_place_value); }
+  if (config_.is_context_set) { return Error{"the node was started with --ctx"}; }
+  const auto summary = engine::check_gguf(config_.model_path);
+  std::optional<Sized> file = sized(config_);
+  if (!summary || !file || split_) {
+    return Error{"this device does not run the whole model; use --ctx where it is started"};
+  }
+  if (summary->context_tokens > 0 && summary->context_tokens < wanted) {
+    wanted = static_cast<std::uint32_t>(summary->context_tokens);
+  }
+  if (present >= wanted) { return Error{"the model was not trained for more"}; }
+  file->model.tokens = std::uint64_t{config_.slots} * wanted;
+  if (!file->model.alone_in(room_.bytes())) {
+    return Error{"the model would need " + std::to_string(file->model.whole_bytes() / 1'000'000) +
+                 " MB, and has " + std::to_string(room_.bytes() / 1'000'000)};
+  }
+  config_.least_context = wanted;
+  return Path(boost::system::in_place_value, config_.model_path);
+}
+
 bool HostedModel::is_loading() const {
   return loading_ || (split_ && split_->standing().placement && !link_.ready());
 }
@@ -333,7 +358,7 @@ Result<split::Placement> HostedModel::preview(const std::string& name,
 }
 
 std::uint64_t HostedModel::tokens(std::uint64_t trained_tokens) const {
-  const std::uint64_t wanted = config_.context_tokens;
+  const std::uint64_t wanted = std::max(config_.context_tokens, config_.least_context);
   return config_.slots * (trained_tokens > 0 ? std::min(wanted, trained_tokens) : wanted);
 }
 

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "base/text.h"
 #include "daemon/cluster/owner_limits.h"
+#include "engine/state_folder.h"
 #include "node/wire/headers.h"
 
 namespace murmur::daemon {
@@ -22,7 +23,11 @@ void PeerLinks::close_idle() {
 
 void PeerLinks::perform(const node::AskPeer& ask) {
   calls_.emplace(ask.call, ask.peer);
-  clients_.at(ask.peer)->ask(ask.call, ask.propose);
+  wire::Propose propose = ask.propose;
+  if (engine::keeps_chats(states_folder_)) {
+    propose.sampling.asker = prompt::Asker::KeepingMember;
+  }
+  clients_.at(ask.peer)->ask(ask.call, propose);
 }
 
 void PeerLinks::perform(const node::CancelCall& cancel) {

@@ -32,6 +32,8 @@ class PeerLinks final : public net::PeerSink {
   void attach(NodeId peer, std::unique_ptr<net::PeerClient> client);
   /// Closes the kept connections, because the address from which they were made may be gone.
   void close_idle();
+  /// Sets the folder that says whether the owner keeps chats, which peers are told.
+  void keep_chats_as(std::string states_folder) { states_folder_ = std::move(states_folder); }
 
   void perform(const node::AskPeer& ask);
   void perform(const node::CancelCall& cancel);
@@ -47,6 +49,7 @@ class PeerLinks final : public net::PeerSink {
   CoreLoop& loop_;
   std::map<NodeId, std::unique_ptr<net::PeerClient>> clients_;
   std::map<CallId, NodeId> calls_;  // which peer to tell when a call is cancelled
+  std::string states_folder_;
 };
 
 /// Runs one NodeCore on real devices. It holds a link to each kind of device, and hands every order

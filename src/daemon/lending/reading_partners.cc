@@ -28,25 +28,30 @@ namespace murmur::daemon {
 static_assert(engine::kWorkerProtocol == "2" && membership::kEngineGeneration == 2,
               "raise both together, so that murmur peers tells who needs an upgrade");
 
-class ReadingPartners::Impl {
+class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(NodeDriver& driver, NodeLending& lending, const Cluster& cluster, const NodeConfig& config)
       : driver_(driver),
         lending_(lending),
         cluster_(cluster),
         config_(config),
-        place_(
-            platform::loose_place("murmur-read-" + to_hex(cluster.fingerprint()).substr(0, 32))) {}
+        place_(platform::loose_place("murmur-read-" + to_hex(cluster.fingerprint()).substr(0, 32))),
+        states_place_(
+            platform::loose_place("murmur-kept-" + to_hex(cluster.fingerprint()).substr(0, 32))) {}
 
   void open(const std::weak_ptr<Impl>& self) {
-    exchange_ = std::make_unique<lending::EngineExchange>(
-        lending_.network(), place_,
-        [self, node = driver_.loop().executor()](const std::string& ticket) {
-          boost::asio::post(node, [self, ticket] {
-            if (const auto it = self.lock()) { it->on_call(ticket); }
-          });
+    const auto here = [self, node = driver_.loop().executor()](auto handler) {
+      return [=](const std::string& ticket, const std::string& caller) {
+        boost::asio::post(node, [=] {
+          if (const auto it = self.lock()) { std::invoke(handler, *it, ticket, caller); }
         });
-    driver_.engine().find_partners_with([self](const EngineLink& writer, auto&... tickets) {
+      };
+    };
+    exchange_ = std::make_unique<lending::EngineExchange>(lending_.network(), "read", place_,
+                                                          here(&Impl::on_call));
+    states_ = std::make_unique<lending::EngineExchange>(lending_.network(), "states", states_place_,
+                                                        here(&Impl::give_state));
+    driver_.engine().find_partners_with([self](const EngineLink& writer, auto&&... tickets) {
       if (const auto it = self.lock()) { it->find_for(writer, tickets...); }
     });
   }
@@ -100,7 +105,9 @@ class ReadingPartners::Impl {
   }
 
   /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
-  void find_for(const EngineLink& writer, std::string& partners, std::string& guessers) {
+  void find_for(const EngineLink& writer, std::string& partners, std::string& guessers,
+                std::string* holders) {
+    if (holders != nullptr && &writer == &driver_.engine()) { *holders = find_holders(); }
     const engine::EngineInfo& own = writer.info();
     const std::string& hash = writer.hashes().whole;
     std::vector<LivingMember> members = lending_.members();
@@ -132,8 +139,50 @@ class ReadingPartners::Impl {
     exchange_->allow(std::move(allowed));
   }
 
+  /// Returns the members that may exchange states with this one's own model.
+  [[nodiscard]] std::vector<LivingMember> members_with_own_file() const {
+    const std::string& hash = driver_.engine().hashes().whole;
+    std::vector<LivingMember> members = lending_.members();
+    std::erase_if(members, [&](const LivingMember& it) {
+      return !it.takes_bulk || !it.may_see_prompts || it.is_suspect || hash.empty() ||
+             it.meta.weights_hash != hash || !driver_.engine().info().has_states;
+    });
+    return members;
+  }
+
+  [[nodiscard]] std::string find_holders() {
+    constexpr std::size_t kHoldersMax = 8;
+    std::string tickets;
+    std::map<std::string, lending::Member> allowed;
+    for (const LivingMember& it : members_with_own_file()) {
+      if (allowed.size() == kHoldersMax) { break; }
+      tickets += " " + allowed.emplace(to_base64(it.member.name), it.member).first->first;
+    }
+    states_->allow(std::move(allowed));
+    return tickets.empty() ? "" : to_base64(states_place_) + tickets;
+  }
+
+  /// This is no job, because a busy engine must answer too. Cutting a state takes memory, for which
+  /// an owner's limit has no room.
+  void give_state(const std::string& ticket, const std::string& caller) {
+    const auto is_caller = [&](const LivingMember& it) { return it.member.name == caller; };
+    if (!std::ranges::any_of(members_with_own_file(), is_caller) ||
+        !driver_.engine().info().helps_members || config_.work_for == kWorkForSelf) {
+      return states_->end_call(ticket);
+    }
+    const std::string order = "give " + to_base64(states_place_) + " " + ticket;
+    driver_.engine().query(engine::kStatesRoute, std::make_shared<const std::string>(order),
+                           [self = weak_from_this(), ticket](const auto& reply) {
+                             const auto* const said = std::get_if<openai::EngineReply>(&reply);
+                             const auto it = self.lock();
+                             if (it && (!said || said->status != 200)) {
+                               it->states_->end_call(ticket);
+                             }
+                           });
+  }
+
   /// As a background job, the help ends the exam's work, and gives way to any user's.
-  void on_call(const std::string& ticket) {
+  void on_call(const std::string& ticket, const std::string& /*caller*/) {
     calls_.remove_if([](const Call& it) { return !it.hang_up; });
     if (calls_.size() == kCallsMax || !driver_.engine().info().helps_members ||
         !driver_.engine().ready() || config_.work_for == kWorkForSelf) {
@@ -151,7 +200,9 @@ class ReadingPartners::Impl {
   const Cluster& cluster_;
   const NodeConfig& config_;
   std::string place_;
+  std::string states_place_;
   std::unique_ptr<lending::EngineExchange> exchange_;
+  std::unique_ptr<lending::EngineExchange> states_;
   std::list<Call> calls_;
   boost::asio::steady_timer memory_timer_{driver_.loop().executor()};
 };

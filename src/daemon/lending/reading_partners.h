@@ -10,9 +10,9 @@ class Cluster;
 class NodeDriver;
 class NodeLending;
 
-/// A member's part in reading together and in guessing (apps/engine/partners.h). It tells its
-/// engine which members may help, runs a writer's call for help as a background job, and carries
-/// the engines' bytes. Create it on the node's thread. All arguments must outlive it.
+/// A member's part in reading together, in guessing and in fetching states (apps/engine). It tells
+/// its engine which members may help, runs a writer's call for help as a background job, and
+/// carries the engines' bytes. Create it on the node's thread. All arguments must outlive it.
 class ReadingPartners {
  public:
   ReadingPartners(NodeDriver& driver, NodeLending& lending, const Cluster& cluster,

@@ -35,7 +35,8 @@ NodeConfig config_for_guest(NodeConfig config, const ShelvedModel& model) {
   config.engine_arguments.clear();
   config.cluster.enabled = false;
   if (config.guesser != kGuesserOff) { config.guesser = kGuesserAuto; }
-  config.prompt_cache_mib.reset();
+  if (config.prompt_cache_mib != 0U) { config.prompt_cache_mib.reset(); }
+  config.least_context = 0;
   if (model.offer.kind == "chat") { return config; }
   config.prompt_cache_mib = 0;
   config.context_tokens = std::max(config.context_tokens, engine::kPairTokensMax);
@@ -527,6 +528,11 @@ asio::awaitable<Result<void>> ModelTable::use_as_own(std::string path) {
   residence_.vacate(is_changing_own_ = false);
   measure(own());
   co_return changed;
+}
+
+void ModelTable::rest() {
+  residence_.rest();
+  settle();
 }
 
 asio::awaitable<void> ModelTable::stop() {

@@ -47,6 +47,8 @@ class ModelTable {
   [[nodiscard]] boost::asio::awaitable<Result<void>> use_as_own(std::string path);
   /// Returns the memory that its models need although the system counts it as free.
   [[nodiscard]] std::uint64_t reserved_bytes() const;
+  /// Unloads the own model if it is idle. The next job loads it again.
+  void rest();
   [[nodiscard]] boost::asio::awaitable<void> stop();
 
  private:

@@ -417,6 +417,10 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
   auto* const plain = std::get_if<prompt::PlainGeneration>(&order.work);
   (plain != nullptr ? plain->may_share : std::get<wire::Propose>(order.work).sampling.may_share) =
       may_share;
+  if (engine::keeps_chats(host_.plan.states.folder)) {
+    (plain != nullptr ? plain->asker : std::get<wire::Propose>(order.work).sampling.asker) =
+        prompt::Asker::KeepingMember;
+  }
   job->abandon = members_->start(job->member, order, *job);
 }
 

@@ -18,6 +18,7 @@
 #include <string>
 #include <utility>
 
+#include "base/encoding.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -42,6 +43,7 @@
 #include "daemon/settings/start.h"
 #include "models/supply.h"
 #include "net/asio.h"
+#include "net/crypto/aes_gcm.h"
 #include "net/endpoint.h"
 #include "net/own_address.h"
 #include "net/task_group.h"
@@ -81,6 +83,24 @@ int exit_code_for(const Error& error) {
 }
 
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
+
+/// Fills in `place`, and returns the node's own folder there.
+Result<ScratchFolder> open_states(const NodeConfig& config, engine::StatePlace& place) {
+  const std::string& chosen = config.cluster.data_folder;
+  const Result<std::string> usual = default_data_folder();
+  if (chosen.empty() && !usual) { return usual.error(); }
+  const std::string folder = (chosen.empty() ? *usual : chosen) + engine::kStatesFolder;
+  Result<void> made = make_private_folders(folder);
+  if (made && config.keeps_chats) { made = engine::keep_chats(folder, *config.keeps_chats); }
+  Result<ScratchFolder> own = made ? ScratchFolder::make(folder) : made.error();
+  if (!own) { return own; }
+  const std::uint64_t quota_mib = config.prompt_cache_mib == 0U ? 0 : config.prompt_disk_mib;
+  place = {folder, own->path(), to_hex(crypto::random_key().bytes()), quota_mib << 20U};
+  if (engine::keeps_chats(folder) && quota_mib > 0) {
+    spdlog::info("chats are kept for 30 days, also deleted ones; murmur forget erases them");
+  }
+  return own;
+}
 
 /// The lifetime of one node: listen, start the engine, serve, drain, stop; in that order, on one
 /// thread.
@@ -136,6 +156,7 @@ class NodeProcess {
   /// port in use is reported at once.
   Result<void> prepare() {
     if (const Result<void> prepared = model_.prepare(); !prepared) { return prepared; }
+    driver_.peers().keep_chats_as(plan_.states.folder);
     driver_.reranker().attach(named_.table().reranker(),
                               [this] { return device_.reranker_path(); });
     for (std::size_t i = 0; i < plan_.peers.size(); ++i) {
@@ -146,7 +167,10 @@ class NodeProcess {
     }
     if (cluster_ != nullptr) {
       prepare_lending();
-      driver_.admin().when_left([this] { begin_stop(); });
+      driver_.admin().when_left([this] {
+        has_left_ = true;
+        begin_stop();
+      });
       const auto peers = listen_to_peers(peer_server_, cluster_->address());
       if (!peers) {
         return Error{peers.error().message + "; choose another port for peers with --peer-port N"};
@@ -305,8 +329,14 @@ class NodeProcess {
     const auto idle_for = [&] {
       return std::min({driver_.clients().idle_for(), jobs_.idle_for(), named_.idle_for()});
     };
-    while (!stopping_ && idle_for() < idle_max) {
-      timer.expires_after(idle_max - idle_for());
+    const Result<std::string> folder = running_nodes_folder();
+    while (!stopping_) {
+      if (idle_for() >= idle_max) {
+        // The key to the states of an open chat would end with the node.
+        if (!folder || !is_held(*folder, platform::own_process_id())) { break; }
+        named_.table().rest();
+      }
+      timer.expires_after(idle_for() < idle_max ? idle_max - idle_for() : 1s);
       co_await timer.async_wait(net::kNoThrow);
     }
     if (stopping_) { co_return; }
@@ -325,6 +355,7 @@ class NodeProcess {
     bool on_battery = false;
     for (std::int64_t second = 0, seconds_left = 0;; ++second, --seconds_left) {
       if (second % 5 == 0) { on_battery = platform::runs_on_battery(); }  // firmware may be slow
+      if (second % 3600 == 0) { engine::delete_old_states(plan_.states.folder); }
       if (on_battery != loop.core().on_battery()) { loop.tell(node::PowerChanged{on_battery}); }
       const bool has_job = loop.core().has_work() || named_.idle_for() == 0s;
       seconds_left = std::max({seconds_left, has_job ? kSecondsAfterJob : 0,
@@ -593,7 +624,11 @@ class NodeProcess {
       (*server)->stop();
       co_await (*server)->drained();
     }
+    std::error_code ignored;  // without this folder, the engines save only what may be kept
+    std::filesystem::remove_all(plan_.states.scratch, ignored);
     co_await named_.table().stop();
+    // Members' jobs that were waiting have run since.
+    if (has_left_) { (void)erase_states(plan_.states.folder, engine::Erasure::OfMembers); }
     io_.stop();
   }
 
@@ -622,6 +657,7 @@ class NodeProcess {
   std::optional<RunningNodeEntry> entry_;
   asio::signal_set signals_;
   bool stopping_ = false;
+  bool has_left_ = false;
   int exit_code_ = kStopped;
 };
 
@@ -646,6 +682,9 @@ int run_node(const NodeConfig& config, MakeRoom make_room, FirstPull first_pull,
   set_up_log(named.name, named.log_level);
   auto plan = plan_start(named);
   if (!plan) { return say(plan.error()); }
+  const Result<ScratchFolder> states = open_states(named, plan->states);
+  if (!states && named.keeps_chats) { return say(states.error()); }
+  if (!states) { spdlog::info("prompts are cached only in memory: {}", states.error().message); }
   NodeProcess process(io, named, *std::move(plan), cluster.get(), std::move(make_room), page);
   return process.run(std::move(first_pull));
 }

@@ -10,6 +10,7 @@
 #include "daemon/settings/data_folder.h"
 #include "daemon/settings/node_config.h"
 #include "platform/files.h"
+#include "platform/process.h"
 
 namespace murmur::daemon {
 namespace {
@@ -98,6 +99,24 @@ std::vector<RunningNode> running_nodes(const std::string& folder) {
     return std::tie(left.since_s, left.pid) < std::tie(right.since_s, right.pid);
   });
   return nodes;
+}
+
+std::optional<FileLock> hold_node(const std::string& folder, int pid) {
+  auto lock = FileLock::take(folder + "/" + std::to_string(pid) + ".held-" +
+                             std::to_string(platform::own_process_id()));
+  return lock ? *std::move(lock) : std::nullopt;
+}
+
+bool is_held(const std::string& folder, int pid) {
+  bool has_holder = false;
+  std::error_code none;
+  for (const fs::directory_entry& file : fs::directory_iterator(folder, none)) {
+    if (!file.path().extension().string().starts_with(".held-")) { continue; }
+    const auto lock = FileLock::take(file.path().string());
+    if (lock && *lock) { fs::remove(file.path(), none); }  // its process has ended
+    has_holder = has_holder || (lock && !*lock && file.path().stem() == std::to_string(pid));
+  }
+  return has_holder;
 }
 
 Result<std::string> running_nodes_folder() {

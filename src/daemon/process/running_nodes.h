@@ -51,6 +51,10 @@ class RunningNodeEntry {
 /// ended.
 [[nodiscard]] std::vector<RunningNode> running_nodes(const std::string& folder);
 
+/// Keeps a node that stops when it is idle, for as long as the result lives.
+[[nodiscard]] std::optional<FileLock> hold_node(const std::string& folder, int pid);
+[[nodiscard]] bool is_held(const std::string& folder, int pid);
+
 /// Returns nodes/ in the default data folder, whatever data folder a node itself uses. The error
 /// says that there is no default data folder.
 [[nodiscard]] Result<std::string> running_nodes_folder();

@@ -379,6 +379,8 @@ Result<void> DataFolder::forget_cluster() {
     if (auto removed = remove({name.c_str()}); !removed) { return removed; }
   }
   std::filesystem::remove_all(file(kLentWeights), ec);  // only a cache
+  const std::string states = path() + engine::kStatesFolder;
+  if (auto erased = erase_states(states, engine::Erasure::OfMembers); !erased) { return erased; }
   if (LastStart last = last_start_in(path()); std::exchange(last.leaves_choice, std::nullopt)) {
     if (auto saved = save_last_start(last); !saved) { return saved; }  // it was for this cluster
   }

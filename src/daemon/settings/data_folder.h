@@ -58,6 +58,7 @@ inline constexpr const char* kLentWeights = "lent_weights";
 ///   lock          held while a node runs
 ///   models/       pulled models (models/store.h); they are usable without a node
 ///   lent_weights/ the cache of the worker that runs for other members
+///   states/       what the models have read (engine/state_folder.h)
 ///
 /// Errors are one line that names the path and the remedy.
 class DataFolder {
@@ -117,8 +118,9 @@ class DataFolder {
   [[nodiscard]] std::string phone_file() const;
   [[nodiscard]] Result<void> forget_phone();
 
-  /// Deletes the keys, the members, their names and counts of answers, the link for phones, and
-  /// the consent to lend. Keeps the identity, the last start and the name for people.
+  /// Deletes the keys, the members, their names and counts of answers, the link for phones, the
+  /// members' states and the consent to lend. Keeps the identity, the last start and the name for
+  /// people.
   [[nodiscard]] Result<void> forget_cluster();
 
  private:

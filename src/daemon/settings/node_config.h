@@ -60,6 +60,7 @@ struct NodeConfig {
   std::uint32_t slots = 1;              ///< simultaneous generations; 1 in the paper's theory
   std::uint32_t context_tokens = 4096;  ///< per slot
   bool is_context_set = false;          ///< otherwise a model's context may grow beyond that
+  std::uint32_t least_context = 0;      ///< for an agent; it lasts as long as the own model
   std::uint32_t threads = 0;            ///< 0: all cores
   std::string gpu = "auto";             ///< whether the engine uses it: "auto", "on" or "off"
   /// The absolute path of a llama-server that runs the model; empty: the bundled one.
@@ -77,6 +78,8 @@ struct NodeConfig {
   /// The most memory that members may use; 0: none; empty: as at the last start.
   std::optional<std::uint64_t> lend_bytes;
   std::optional<std::uint32_t> prompt_cache_mib;  ///< empty: sized from free memory
+  std::uint32_t prompt_disk_mib = 8192;
+  std::optional<bool> keeps_chats;       ///< empty: as the data folder says
   std::vector<std::string> rpc_workers;  ///< HOST:PORT of devices that compute a part of the model
   std::vector<std::string> engine_arguments;  ///< passed to llama.cpp's server
   std::string aggregation_template_path;  ///< empty: the model's own or the default prompt template

@@ -11,6 +11,7 @@
 #include "daemon/settings/peer_option.h"
 #include "daemon/settings/prompt_templates.h"
 #include "daemon/settings/user_access.h"
+#include "engine/state_folder.h"
 #include "node/node_core.h"
 
 namespace murmur::daemon {
@@ -21,6 +22,7 @@ struct StartPlan {
   OwnTemplates templates;
   UserAccess access;
   std::uint64_t seed = 0;
+  engine::StatePlace states = {};  ///< see open_states()
 };
 
 inline constexpr NodeId kSelf{1};

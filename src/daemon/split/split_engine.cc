@@ -269,8 +269,11 @@ asio::awaitable<bool> SplitEngine::could_be_faster() {
 
 asio::awaitable<void> SplitEngine::unload() {
   if (engine_) {
-    Sentence reason = loss_.empty() ? say("engine_stopping") : loss_;
-    co_await engine_->abandon(std::move(reason));
+    // An engine that still has its lenders saves its states.
+    auto ending = loss_.empty() && stopping_
+                      ? engine_->stop()
+                      : engine_->abandon(loss_.empty() ? say("engine_stopping") : loss_);
+    co_await std::move(ending);
   }
   engine_.reset();
   leases_.clear();

@@ -32,7 +32,7 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
         std::pair{wire::kSiblingsHeader, &values.siblings},
         std::pair{wire::kSpareHeader, &values.spare},
         std::pair{wire::kBackgroundHeader, &values.background},
-        std::pair{wire::kShareHeader, &values.share},
+        std::pair{wire::kShareHeader, &values.share}, std::pair{wire::kKeepHeader, &values.keep},
         std::pair{wire::kClientHeader, &values.client}}) {
     if (!value->empty()) { request.headers.emplace_back(std::string(name), std::move(*value)); }
   }

@@ -48,7 +48,8 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .spare = propose.is_spare ? "1" : "",
           .background = propose.is_background ? "1" : "",
           .client = program_of(propose.client) == 0 ? "" : to_hex(RunId{propose.client.value}),
-          .share = propose.sampling.may_share ? "1" : ""};
+          .share = propose.sampling.may_share ? "1" : "",
+          .keep = propose.sampling.asker == prompt::Asker::KeepingMember ? "1" : ""};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -64,9 +65,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
        {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer},
         std::pair{kSpareHeader, &headers.spare},
         std::pair{kBackgroundHeader, &headers.background}}) {
-    if (!value->empty() && *value != "1") {
-      return about(name, Error{"must be 1 or absent"});
-    }
+    if (!value->empty() && *value != "1") { return about(name, Error{"must be 1 or absent"}); }
   }
   const auto siblings =
       parse_number(headers.siblings.empty() ? "1" : headers.siblings, 10, 1, UINT32_MAX);
@@ -79,6 +78,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.is_spare = headers.spare == "1";
   into.is_background = headers.background == "1";
   into.sampling.may_share = headers.share == "1";
+  into.sampling.asker = headers.keep == "1" ? prompt::Asker::KeepingMember : prompt::Asker::Member;
   into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
   return {};
 }

@@ -46,6 +46,7 @@ inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///<
 inline constexpr std::string_view kSpareHeader = "Murmur-Spare";            ///< 1, or absent
 inline constexpr std::string_view kBackgroundHeader = "Murmur-Background";  ///< 1, or absent
 inline constexpr std::string_view kShareHeader = "Murmur-Share";            ///< 1, or absent
+inline constexpr std::string_view kKeepHeader = "Murmur-Keep";              ///< 1, or absent
 /// Tells the users of one node apart. Any text, or absent.
 inline constexpr std::string_view kClientHeader = "Murmur-Client";
 
@@ -65,11 +66,12 @@ struct ProposeHeaders {
   std::string background = {};
   std::string client = {};
   std::string share = {};
+  std::string keep = {};
 };
 
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);
 /// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, is_spare,
-/// is_background, sampling.siblings, sampling.may_share). The error names the header.
+/// is_background, and the sampling's siblings, may_share and asker). The error names the header.
 [[nodiscard]] Result<void> decode_headers(const ProposeHeaders& headers, Propose& into);
 
 /// Returns 16 lower-case hex digits.

@@ -145,4 +145,17 @@ std::optional<Load> decode_load(std::string_view bytes) {
   return load_of(figures);
 }
 
+std::string encode_chats(const std::vector<std::uint32_t>& keys) {
+  std::string out;
+  for (const std::uint32_t key : keys) { put(out, key, 4); }
+  return out;
+}
+
+std::vector<std::uint32_t> chats_after_load(std::string_view bytes) {
+  std::vector<std::uint32_t> keys;
+  bytes.remove_prefix(std::min(kLoadBytes, bytes.size()));
+  while (bytes.size() >= 4) { keys.push_back(static_cast<std::uint32_t>(get(bytes, 4))); }
+  return keys;
+}
+
 }  // namespace murmur::wire

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -45,5 +46,10 @@ inline constexpr std::size_t kLoadBytes = 13;
 /// Returns nothing if `bytes` is too short or has another version. Ignores any bytes that follow: a
 /// later form may add to this one.
 [[nodiscard]] std::optional<Load> decode_load(std::string_view bytes);
+
+/// The keys of a node's latest chats (prompt::ChatKey) follow the compact form, in 32 bits each.
+inline constexpr std::size_t kAnnouncedChatsMax = 12;
+[[nodiscard]] std::string encode_chats(const std::vector<std::uint32_t>& keys);
+[[nodiscard]] std::vector<std::uint32_t> chats_after_load(std::string_view bytes);
 
 }  // namespace murmur::wire

@@ -141,6 +141,13 @@ class DeviceService {
   virtual void use_model(const std::string& name, std::function<void(Result<void>)> done) = 0;
   /// Lets members use up to `bytes` of this device's memory from now on; 0: none.
   [[nodiscard]] virtual Result<void> lend(std::uint64_t bytes) = 0;
+  /// Loads the model again if its context is shorter. The error says why it stays as it is.
+  virtual void widen_context(std::uint32_t /*tokens*/, std::function<void(Result<void>)> done) {
+    done({});
+  }
+  /// Sets whether the states of chats outlast the node, if `keeps` is set, and returns that.
+  [[nodiscard]] virtual Result<bool> keep_chats(std::optional<bool> /*keeps*/) { return false; }
+  [[nodiscard]] virtual Result<void> erase_chats() { return {}; }
   /// Tells of the household's arrangements, once the members have been asked.
   virtual void arrange(const ArrangeRequest& /*request*/, const OnArranged& done) {
     done(Error{say("arrange_needs_cluster")});

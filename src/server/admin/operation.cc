@@ -244,16 +244,36 @@ constexpr auto kModels = [](auto& view, const auto& member) {
   member("lending", view.lending, kOwnLending);
 };
 
+Response wrong_field(const openai::JsonReader& reader, const char* field, const char* missing) {
+  return error_response({.status = 400,
+                         .message = reader.problem() ? reader.problem()->message : missing,
+                         .param = field,
+                         .code = "invalid_value"});
+}
+
 Response lend_response(const std::string& body, DeviceService& device) {
   constexpr std::uint64_t kBytesMax = std::uint64_t{1} << 50U;
   openai::JsonReader reader(body, {.depth = 2, .values = 8});
   const auto bytes = reader.root()["bytes"].whole_number(0, kBytesMax);
-  if (bytes) { return response_to(device.lend(*bytes)); }
-  return error_response(
-      {.status = 400,
-       .message = reader.problem() ? reader.problem()->message : "bytes is missing; 0 ends lending",
-       .param = "bytes",
-       .code = "invalid_value"});
+  return bytes ? response_to(device.lend(*bytes))
+               : wrong_field(reader, "bytes", "bytes is missing; 0 ends lending");
+}
+
+Response chats_response(const Request& request, DeviceService& device) {
+  const bool is_post = request.method == "POST";
+  openai::JsonReader reader(is_post ? std::string_view(request.body) : "{}",
+                            {.depth = 2, .values = 8});
+  const std::optional<bool> keep = reader.root()["keep"].boolean();
+  const bool erases = reader.root()["erase"].boolean().value_or(false);
+  if (reader.problem() || (is_post && !keep && !erases)) {
+    return wrong_field(reader, "keep", "give keep as true or false, or erase as true");
+  }
+  if (const auto erased = erases ? device.erase_chats() : Result<void>(); !erased) {
+    return response_to(erased);
+  }
+  const Result<bool> keeps = device.keep_chats(keep);
+  if (!keeps) { return response_to(keeps.error()); }
+  return {.body = *keeps ? R"({"keep":true})" : R"({"keep":false})"};
 }
 
 constexpr auto kFoundCluster = [](auto& cluster, const auto& member) {
@@ -301,6 +321,8 @@ bool is_device_operation(Endpoint endpoint) {
     case Endpoint::UseModel:
     case Endpoint::Arrange:
     case Endpoint::Lend:
+    case Endpoint::Context:
+    case Endpoint::Chats:
     case Endpoint::Setup:
     case Endpoint::OpenToPhones:
     case Endpoint::RenewPhoneLink:
@@ -317,6 +339,13 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
     return out->end(response_to(Result<void>()));
   }
   if (endpoint == Endpoint::Lend) { return out->end(lend_response(request.body, device)); }
+  if (endpoint == Endpoint::Chats) { return out->end(chats_response(request, device)); }
+  if (endpoint == Endpoint::Context) {
+    openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
+    const auto tokens = reader.root()["tokens"].whole_number(1, 1U << 20U);
+    if (!tokens) { return out->end(wrong_field(reader, "tokens", "tokens is missing")); }
+    return device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out));
+  }
   if (endpoint == Endpoint::Setup) { return out->end(setup_response(request, device)); }
   if (endpoint == Endpoint::CloseToPhones) {
     return out->end(response_to(device.close_to_phones()));

@@ -54,6 +54,7 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
                     .proposals = std::move(asked->murmur.proposals)};
   asked->chat.sampling.siblings = propose.sampling.siblings;  // from its header
   asked->chat.sampling.may_share = propose.sampling.may_share;
+  asked->chat.sampling.asker = propose.sampling.asker;
   propose.sampling = std::move(asked->chat.sampling);
   propose.form = std::move(asked->chat.form);
   propose.client = place.client;
@@ -121,15 +122,15 @@ void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_lon
     active.request = place.service->submit_prompt(std::move(asked.chat), plan, *active.reply);
     return;
   }
-  active.run = std::make_unique<ChatRun>(
-      *place.service, *place.documents, *active.reply,
-      ChatRun::Order{.chat = std::move(asked.chat),
-                     .plan = plan,
-                     .reads_long_input = reads_long_input,
-                     .appends_sources = asked.murmur.appends_sources,
-                     .supervisor = std::move(asked.murmur.supervisor),
-                     .on_files_read = place.on_files_read,
-                     .owner = place.owner});
+  active.run =
+      std::make_unique<ChatRun>(*place.service, *place.documents, *active.reply,
+                                ChatRun::Order{.chat = std::move(asked.chat),
+                                               .plan = plan,
+                                               .reads_long_input = reads_long_input,
+                                               .appends_sources = asked.murmur.appends_sources,
+                                               .supervisor = std::move(asked.murmur.supervisor),
+                                               .on_files_read = place.on_files_read,
+                                               .owner = place.owner});
   active.run->start(std::move(place.files));
 }
 

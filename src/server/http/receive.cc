@@ -146,7 +146,8 @@ Request to_request(const Head& head) {
                      .spare = header(head, wire::kSpareHeader),
                      .background = header(head, wire::kBackgroundHeader),
                      .client = header(head, wire::kClientHeader),
-                     .share = header(head, wire::kShareHeader)};
+                     .share = header(head, wire::kShareHeader),
+                     .keep = header(head, wire::kKeepHeader)};
   request.user_agent = text_of(head[bhttp::field::user_agent]);
   request.is_forwarded = is_forwarded(head);
   request.is_anthropic = head.count("Anthropic-Version") > 0;

@@ -74,6 +74,8 @@ constexpr std::array kRoutes{
     Route{"/murmur/models/use", Endpoint::UseModel, "POST"},
     Route{"/murmur/arrangements", Endpoint::Arrange, "GET, HEAD, POST"},
     Route{"/murmur/lend", Endpoint::Lend, "POST"},
+    Route{"/murmur/context", Endpoint::Context, "POST"},
+    Route{"/murmur/chats", Endpoint::Chats, "GET, HEAD, POST"},
     Route{"/murmur/setup", Endpoint::Setup, "GET, HEAD, POST"},
     Route{"/murmur/phone", Endpoint::OpenToPhones, "GET, HEAD, POST"},
     Route{"/murmur/phone/renew", Endpoint::RenewPhoneLink, "POST"},

@@ -82,6 +82,8 @@ enum class Endpoint {
   UseModel,
   Arrange,
   Lend,          ///< memory, to members
+  Context,       ///< of the own model
+  Chats,         ///< their states on this device
   Setup,         ///< of a device without a cluster
   OpenToPhones,  ///< or, with GET, only tell the link
   RenewPhoneLink,

@@ -298,6 +298,8 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::UseModel:
     case Endpoint::Arrange:
     case Endpoint::Lend:
+    case Endpoint::Context:
+    case Endpoint::Chats:
     case Endpoint::Setup:
     case Endpoint::OpenToPhones:
     case Endpoint::RenewPhoneLink:

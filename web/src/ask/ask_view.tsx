@@ -1,8 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { drop } from '../asking.ts';
-import { begin, current, isFull, open, titles } from '../chats.ts';
+import { begin, chats, current, isFull, open, search, titles } from '../chats.ts';
 import { Libraries } from '../documents/library.tsx';
 import { words } from '../language.ts';
+import { ChatTools } from './chat_tools.tsx';
 import { Composer } from './composer.tsx';
 import { TurnView } from './turn_view.tsx';
 import { Welcome } from './welcome.tsx';
@@ -12,7 +13,16 @@ function Chats() {
   return (
     <nav class="chats" aria-label={w.chats}>
       <button onClick={begin}>{w.newChat}</button>
-      {titles.value.length === 0 && <p>{w.noChats}</p>}
+      {(chats.value.length > 1 || search.value) && (
+        <input
+          type="search"
+          aria-label={w.searchChats}
+          placeholder={w.searchChats}
+          value={search.value}
+          onInput={(event) => (search.value = event.currentTarget.value)}
+        />
+      )}
+      {titles.value.length === 0 && <p>{search.value ? w.noChatFound : w.noChats}</p>}
       <ul>
         {titles.value.map(({ id, title }) => (
           <li key={id}>
@@ -35,6 +45,7 @@ function Chats() {
         ))}
       </ul>
       <Libraries />
+      <ChatTools />
     </nav>
   );
 }

@@ -21,7 +21,7 @@ import { Verdict } from './verdict.tsx';
 function isAboutDocuments(turns: Turn[]): boolean {
   if (turns.some(({ files, answer }) => files?.length || answer.report || answer.reading))
     return true;
-  if (turns.some((it) => it.pictures.length > 0)) return true;
+  if (turns.some((it) => it.pictures.length > 0 || it.isImported)) return true;
   // Only the end of an answer tells whether the node has read a long message as a document.
   return turns.at(-1)?.answer.path === undefined && turns.some((it) => isLong(it.question));
 }
@@ -192,7 +192,8 @@ function End({ turn, index }: { turn: Turn; index: number }) {
     : w.stopped;
   const reason = answer.reasonCoded ? say(answer.reasonCoded) : answer.reason;
   const sure = reason && answer.reasonCoded?.id === 'vote_sure' ? [reason] : [];
-  const summary = w.clauses([turn.stopped ? stopped : credit(answer), ...sure, secondsOf(seconds)]);
+  const origin = turn.isImported ? w.fromFile : credit(answer);
+  const summary = w.clauses([turn.stopped ? stopped : origin, ...sure, secondsOf(seconds)]);
   return (
     <footer class="end">
       {answer.proposals.length > 0 || reason ? (

@@ -65,7 +65,7 @@ export const en = {
   rerankerHint: 'A reranker also finds passages that use other words than your question.',
   readTheRest: 'Read the rest',
   whatRemains:
-    'Also deletes its files on the node. Models may keep pieces until other work replaces them.',
+    'Also deletes its files on the node. What a model has read stays until murmur forget erases it, or it expires.',
   getReranker: 'Get it in Models',
   hideHint: 'Hide this hint',
   unsure: ' (recognition unsure)',
@@ -137,7 +137,7 @@ export const hant: typeof en = {
   rerankerHint: '重排序模型也能找到用詞和問題不同的段落。',
   readTheRest: '閱讀其餘部分',
   whatRemains:
-    '也會從節點刪除它的檔案。模型可能留有片段，直到被其他工作取代。',
+    '也會從節點刪除它的檔案。模型讀過的內容會保留到過期，或被 murmur forget 清除。',
   getReranker: '到「模型」下載',
   hideHint: '隱藏這個提示',
   unsure: '（辨識沒有把握）',
@@ -207,7 +207,7 @@ export const hans: typeof en = {
   rerankerHint: '重排序模型也能找到用词和问题不同的段落。',
   readTheRest: '阅读其余部分',
   whatRemains:
-    '也会从节点删除它的文件。模型可能留有片段，直到被其他工作取代。',
+    '也会从节点删除它的文件。模型读过的内容会保留到过期，或被 murmur forget 清除。',
   getReranker: '到“模型”下载',
   hideHint: '隐藏这个提示',
   unsure: '（识别没有把握）',

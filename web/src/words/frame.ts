@@ -7,6 +7,22 @@ export const en = {
   newChat: 'New chat',
   chats: 'Chats',
   noChats: 'Your chats stay in this browser.',
+  searchChats: 'Search chats',
+  noChatFound: 'No chat has these words.',
+  chatTools: 'Move or keep chats',
+  exportChats: 'Export all chats',
+  importChats: 'Import chats',
+  exportLacks: 'The file has the texts and pictures, but not the attached documents.',
+  imported: (added: number, present: number) =>
+    `Chats imported: ${added}. Already here: ${present}.`,
+  noChatFile: (name: string) =>
+    `Nothing was imported: ${name} is damaged, or was not exported from this page.`,
+  fromFile: 'Imported',
+  keepChats: 'Keep what the model has read over restarts',
+  keptChatsStay:
+    'Long chats then go on at once. Their text stays on this device for 30 days, in files that ' +
+    'only you can read, even if you delete the chat here. Switching this off, or murmur forget, ' +
+    'erases it.',
   remove: 'Delete',
   close: 'Close',
   theme: 'Light or dark',
@@ -39,6 +55,19 @@ export const hant: typeof en = {
   newChat: '新對話',
   chats: '對話',
   noChats: '對話只保存在這個瀏覽器中。',
+  searchChats: '搜尋對話',
+  noChatFound: '沒有對話包含這些字詞。',
+  chatTools: '搬移或保留對話',
+  exportChats: '匯出所有對話',
+  importChats: '匯入對話',
+  exportLacks: '檔案包含文字和圖片，但不包含附加的文件。',
+  imported: (added, present) => `已匯入 ${added} 個對話，${present} 個原本就在這裡。`,
+  noChatFile: (name) => `沒有匯入任何內容：${name} 已損壞，或不是從這個頁面匯出的。`,
+  fromFile: '已匯入',
+  keepChats: '重新啟動後保留模型讀過的內容',
+  keptChatsStay:
+    '長對話之後可以立刻繼續。對話文字會在這台裝置上保留 30 天，存在只有你能讀取的檔案中，' +
+    '即使你在這裡刪除對話也一樣。關閉這個選項，或執行 murmur forget，就會清除。',
   remove: '刪除',
   close: '關閉',
   theme: '淺色或深色',
@@ -67,6 +96,19 @@ export const hans: typeof en = {
   newChat: '新对话',
   chats: '对话',
   noChats: '对话只保存在这个浏览器中。',
+  searchChats: '搜索对话',
+  noChatFound: '没有对话包含这些字词。',
+  chatTools: '迁移或保留对话',
+  exportChats: '导出所有对话',
+  importChats: '导入对话',
+  exportLacks: '文件包含文字和图片，但不包含附加的文档。',
+  imported: (added, present) => `已导入 ${added} 个对话，${present} 个原本就在这里。`,
+  noChatFile: (name) => `没有导入任何内容：${name} 已损坏，或不是从这个页面导出的。`,
+  fromFile: '已导入',
+  keepChats: '重新启动后保留模型读过的内容',
+  keptChatsStay:
+    '长对话之后可以立刻继续。对话文字会在这台设备上保留 30 天，存在只有你能读取的文件中，' +
+    '即使你在这里删除对话也一样。关闭这个选项，或运行 murmur forget，就会清除。',
   remove: '删除',
   close: '关闭',
   theme: '浅色或深色',

@@ -1,0 +1,301 @@
+#include "keeper.h"
+
+#include <llama-model.h>
+#include <server-context.h>
+
+#include <atomic>
+#include <condition_variable>
+#include <filesystem>
+#include <iterator>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+#include "../computing_routes.h"
+#include "../giving_way.h"
+#include "ahead.h"
+#include "base/encoding.h"
+#include "base/numbers.h"
+#include "base/version/version.h"
+#include "engine_threads.h"
+#include "exchange.h"
+#include "platform/file.h"
+
+namespace murmur::states {
+namespace {
+
+/// A request to the server, for as long as it is open.
+struct Asked {
+  Label label;
+  std::int64_t used_at_s = unix_time_s();
+  Holders holders = {};
+  std::function<bool()> has_hung_up = {};
+  bool is_ahead = false;
+  StatePtr fetched = nullptr;
+};
+
+struct Keeper {
+  engine::StatePlace place;
+  bool is_forced = false;
+  bool is_private = false;  // only its node can ask it
+  bool is_off = false;      // it only follows erasures
+  std::optional<Slots> slots;
+  std::optional<ReadingAhead> ahead;
+  server_http_context::handler_t complete;
+  std::function<void()> on_erasure = [] {};
+  std::atomic<bool> is_stopping = false;
+  std::atomic<int> gifts = 0;
+
+  std::mutex mutex;
+  std::condition_variable stopped;
+  std::map<int, std::weak_ptr<Asked>> tasks;
+  int open_requests = 0;
+  std::chrono::steady_clock::time_point idle_since = std::chrono::steady_clock::now();
+};
+
+Keeper& keeper() {
+  static auto* one = new Keeper();  // a thread may still compute while the process ends
+  return *one;
+}
+
+thread_local std::shared_ptr<Asked> asked_on_thread;
+
+std::vector<std::string> words_of(const std::string& text) {
+  std::istringstream words(text);
+  return {std::istream_iterator<std::string>(words), {}};
+}
+
+std::vector<std::string> header_words(const server_http_req& request, const std::string& name) {
+  const auto found = request.headers.find(name);
+  return words_of(found != request.headers.end() && keeper().is_private ? found->second : "");
+}
+
+std::string identity_of_file(const std::string& path) {
+  std::error_code none;
+  return std::filesystem::weakly_canonical(path, none).string() + ' ' +
+         std::to_string(std::filesystem::file_size(path, none)) + ' ' +
+         std::to_string(static_cast<std::int64_t>(
+             std::filesystem::last_write_time(path, none).time_since_epoch().count())) +
+         '\n';
+}
+
+bool open_store(llama_model* weights, llama_context* context, const common_params& params,
+                bool has_checkpoints) {
+  Keeper& it = keeper();
+  // With these, a state depends on more than its tokens, or slots share their room.
+  if (!params.lora_adapters.empty() || !params.control_vectors.empty() ||
+      !params.kv_overrides.empty() || params.kv_unified || params.ctx_shift ||
+      params.n_cache_reuse > 0 || params.sleep_idle_seconds > 0 ||
+      llama_get_memory(context) == nullptr) {
+    return false;
+  }
+  it.is_private = is_for_node(params);
+  it.is_off = params.cache_ram_mib == 0 && it.place.quota_bytes == 0;
+  Slots::Setup setup{
+      .model = {weights, context, common_context_params_to_llama(params)},
+      .has_checkpoints = has_checkpoints,
+      .memory_bytes = std::uint64_t{static_cast<std::uint32_t>(params.cache_ram_mib)} << 20U,
+      .place = it.place,
+      .identity = {}};
+  llama_context_params& settings = setup.model.settings;
+  settings.n_rs_seq = llama_n_rs_seq(context);
+  settings.offload_kqv = false;  // of the context that cuts a state for a member
+  // Some models place their tokens differently in a long context. This puts it into the signature.
+  if (llama_n_ctx_seq(context) > weights->hparams.n_ctx_orig_yarn && !weights->layers.empty() &&
+      weights->layers[0].rope_long != nullptr) {
+    settings.yarn_orig_ctx = weights->hparams.n_ctx_orig_yarn;
+  }
+  setup.identity = identity_of_file(params.model.path) + identity_of_file(params.mmproj.path) +
+                   setup.model.signature() + std::to_string(params.n_parallel) + ' ' +
+                   std::string(build_version());
+  const char* const own_template = llama_model_chat_template(weights, nullptr);
+  it.ahead.emplace(it.slots.emplace(std::move(setup)),
+                   params.chat_template + (own_template != nullptr ? own_template : ""));
+  return true;
+}
+
+Summary summary_of(const server_task& task, const Asked& asked) {
+  Summary it{
+      .tokens = {}, .label = asked.label, .read_at_s = unix_time_s(), .used_at_s = asked.used_at_s};
+  if (task.params.cache_prompt && !task.is_stateless()) { it.tokens = tokens_of(task.tokens); }
+  // A template may write the opening of an answer differently once that is over.
+  const auto& spans = task.params.message_spans.spans;
+  const bool is_open = !spans.empty() && spans.back().role == COMMON_CHAT_ROLE_ASSISTANT &&
+                       spans.back().len <= kSlackTokens;
+  it.question_end = is_open ? spans.back().pos : it.tokens.size();
+  return it;
+}
+
+void follow_erasures() {
+  Keeper& it = keeper();
+  if (!it.slots->follow_erasures()) { return; }
+  it.ahead->clear();
+  it.on_erasure();
+}
+
+void see_task(const server_task& task) {
+  Keeper& it = keeper();
+  const std::shared_ptr<Asked> asked = asked_on_thread;
+  if (!it.slots || !asked) { return; }
+  follow_erasures();
+  if (asked->is_ahead) {
+    Summary next = summary_of(task, *asked);
+    const std::int32_t question = task.params.message_spans.last_user_message_pos();
+    if (question > 0 && !next.tokens.empty()) {
+      next.tokens.resize(static_cast<std::size_t>(question));
+    }
+    if (!next.tokens.empty() && std::ranges::min(next.tokens) >= 0) {
+      it.ahead->add(std::move(next));
+    }
+    throw std::invalid_argument("it is read later");
+  }
+  if (!asked->holders.tickets.empty() && !it.is_off) {
+    asked->fetched = fetch(*it.slots, summary_of(task, *asked), asked->holders, asked->has_hung_up);
+  }
+  const std::scoped_lock lock(it.mutex);
+  std::erase_if(it.tasks, [](const auto& other) { return other.second.expired(); });
+  it.tasks[task.id] = asked;
+}
+
+void change_prompt(hooks::Slot slot, const server_task* task) {
+  Keeper& it = keeper();
+  std::shared_ptr<Asked> asked;
+  if (const std::scoped_lock lock(it.mutex); task != nullptr && it.tasks.contains(task->id)) {
+    asked = it.tasks.at(task->id).lock();
+  }
+  // Nothing is known of a request that has just hung up, so it must not take a chat over.
+  if (!asked) { asked = std::make_shared<Asked>(Asked{.label = {.is_background = true}}); }
+  it.slots->change(slot, task != nullptr ? summary_of(*task, *asked) : Summary(),
+                   std::move(asked->fetched));
+}
+
+void read_ahead(const Summary& prompt) {
+  asked_on_thread = std::make_shared<Asked>(Asked{prompt.label, prompt.used_at_s});
+  const std::function<bool()> should_stop = [] { return keeper().is_stopping.load(); };
+  const json body = {{"prompt", prompt.tokens}, {"n_predict", 0}, {"cache_prompt", true}};
+  keeper().complete({{}, {}, "/completion", "", body.dump(), {}, should_stop});
+  asked_on_thread = nullptr;
+}
+
+void keep_house() {
+  Keeper& it = keeper();
+  for (bool has_work = false; !it.is_stopping;) {
+    std::unique_lock lock(it.mutex);
+    it.stopped.wait_for(lock, has_work ? 0s : 1s, [&] { return it.is_stopping.load(); });
+    const bool is_idle = it.open_requests == 0 && !it.is_stopping && it.is_private && !it.is_off &&
+                         std::chrono::steady_clock::now() > it.idle_since + 1s;
+    lock.unlock();
+    follow_erasures();
+    has_work = is_idle && it.ahead->step(read_ahead);
+  }
+}
+
+void run_loop(const std::function<void()>& wake, const std::function<void()>& loop) {
+  Keeper& it = keeper();
+  if (!it.slots) { return loop(); }
+  it.slots->wake_with(wake);
+  const auto house = std::async(std::launch::async, keep_house);
+  loop();
+  it.slots->wake_with(nullptr);
+  const std::scoped_lock lock(it.mutex);
+  it.is_stopping = true;
+  it.stopped.notify_all();
+}
+
+std::shared_ptr<Asked> open_request(const server_http_req& request) {
+  Keeper& it = keeper();
+  const auto asked = std::shared_ptr<Asked>(new Asked{.label = {}}, [&it](Asked* ended) {
+    delete ended;
+    const std::scoped_lock lock(it.mutex);
+    --it.open_requests;
+    it.idle_since = std::chrono::steady_clock::now();
+  });
+  for (const std::string& word : header_words(request, "Murmur-State")) {
+    if (word == "own") { asked->label.asker = prompt::Asker::Own; }
+    if (word == "keeping") { asked->label.asker = prompt::Asker::KeepingMember; }
+    if (word == "shared") { asked->label.may_share = true; }
+  }
+  asked->label.is_background = request.headers.contains("Murmur-Background");
+  asked->is_ahead = !header_words(request, "Murmur-Ahead").empty();
+  if (const auto words = header_words(request, "Murmur-Holders"); !words.empty()) {
+    asked->holders = {
+        from_base64(words[0]).value_or(""), {words.begin() + 1, words.end()}, it.is_forced};
+    asked->has_hung_up = request.should_stop;
+  }
+  const std::scoped_lock lock(it.mutex);
+  ++it.open_requests;
+  return asked;
+}
+
+/// Returns whether `words` were an order of the node's.
+bool obey(const std::vector<std::string>& words) {
+  constexpr int kGiftsMax = 2;
+  Keeper& it = keeper();
+  if (!it.slots || !it.is_private || words.empty()) { return false; }
+  if (words[0] == "save") {
+    it.is_stopping = true;
+    it.slots->save_all();
+  } else if (words[0] == "give" && words.size() == 3) {
+    const together::Channel channel(from_base64(words[1]).value_or(""), words[2]);
+    follow_erasures();
+    if (++it.gifts <= kGiftsMax && !it.is_off) { give(*it.slots, channel); }
+    --it.gifts;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+void install_hooks() {
+  hooks::open_store.set(open_store);
+  hooks::see_task.set(see_task);
+  hooks::change_prompt.set(change_prompt);
+  hooks::see_slots.set([](const std::vector<hooks::Slot>& slots) { keeper().slots->see(slots); });
+  hooks::run_loop.set(run_loop);
+}
+
+void take_flags(int& argc, char** argv) {
+  engine::StatePlace& place = keeper().place;
+  keeper().is_forced =
+      std::ranges::count(argv, argv + argc, std::string_view("--always-together")) > 0;
+  place.folder = take_value(argc, argv, "--states=");
+  place.scratch = take_value(argc, argv, "--own-states=");
+  const auto quota = as_number<std::uint64_t>(take_value(argc, argv, "--states-quota="));
+  std::array<char, 64> key{};
+  if (quota && platform::read_some(platform::kInput, key) == std::ssize(key)) {
+    place.key.assign(key.begin(), key.end());
+    place.quota_bytes = *quota;
+  }
+}
+
+void adapt(server_routes& routes) {
+  keeper().complete = routes.post_completions;
+  for (const auto route : kComputingRoutes) {
+    routes.*route = [handler = std::move(routes.*route)](const server_http_req& request) {
+      const std::shared_ptr<Asked> asked = open_request(request);
+      asked_on_thread = asked;
+      const std::shared_ptr<void> end(nullptr, [](void*) { asked_on_thread = nullptr; });
+      server_http_res_ptr response = handler(request);
+      if (response->is_stream()) {
+        response->next = [asked, next = std::move(response->next)](std::string& chunk) {
+          return next(chunk);
+        };
+      }
+      return response;
+    };
+  }
+  routes.post_props = [handler = std::move(routes.post_props)](const server_http_req& request) {
+    if (!obey(words_of(request.body))) { return handler(request); }
+    auto response = std::make_unique<server_http_res>();
+    response->data = "{}";
+    return response;
+  };
+}
+
+Store* store() { return keeper().slots ? &keeper().slots->store() : nullptr; }
+
+void on_erasure(std::function<void()> forget) { keeper().on_erasure = std::move(forget); }
+
+}  // namespace murmur::states

@@ -1,0 +1,154 @@
+#include "store.h"
+
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <tuple>
+#include <vector>
+
+#include "base/encoding.h"
+#include "net/crypto/aes_gcm.h"
+#include "net/crypto/sha256.h"
+#include "platform/file.h"
+
+namespace murmur::states {
+
+namespace fs = std::filesystem;
+
+std::int64_t unix_time_s() { return std::chrono::system_clock::now().time_since_epoch() / 1s; }
+
+bool is_erased_by(engine::Erasure erasure, const Label& label) {
+  return erasure == engine::Erasure::All || label.asker != prompt::Asker::Own;
+}
+
+void note_speed(double& bytes_per_s, std::uint64_t bytes, Duration took) {
+  constexpr std::uint64_t kBytesMin = 16U << 20U;
+  if (bytes < kBytesMin) { return; }
+  bytes_per_s = (bytes_per_s + (3 * static_cast<double>(bytes) / to_seconds(took))) / 4;
+}
+
+Store::Store(std::uint64_t memory_bytes, engine::StatePlace place, const std::string& identity)
+    : place_(std::move(place)),
+      catalogue_(memory_bytes, place_.quota_bytes > 0) {
+  crypto::Sha256 hash;
+  hash.add(identity);
+  prefix_ = to_hex(hash.finish().substr(0, 12)) + "-";
+  if (place_.quota_bytes == 0) { return; }
+  find_files(place_.scratch, place_.key);
+  find_files(place_.folder + engine::kKeptStates, "");
+}
+
+void Store::find_files(const std::string& folder, const std::string& secret) {
+  std::error_code none;
+  for (const fs::directory_entry& it : fs::directory_iterator(folder, none)) {
+    if (!it.path().filename().string().starts_with(prefix_)) { continue; }
+    const StateFile file{it.path().string(), secret};
+    if (auto summary = file.read_summary()) {
+      places_[++last_id_].file = file;
+      catalogue_.add_from_disk(last_id_, *std::move(summary));
+    }
+  }
+}
+
+StateFile Store::new_file(const Label& label) const {
+  const bool stays = label.asker != prompt::Asker::Member && engine::keeps_chats(place_.folder);
+  const std::string folder = stays ? place_.folder + engine::kKeptStates : place_.scratch;
+  if (place_.quota_bytes == 0 || !platform::status_of(folder)) { return {}; }
+  std::string name = prefix_ + to_hex(crypto::random_key().bytes().substr(0, 12));
+  name += label.asker == prompt::Asker::Own ? engine::kOwnState : engine::kMembersState;
+  return {folder + "/" + name, stays ? "" : place_.key};
+}
+
+void Store::add(Summary summary, StatePtr state) {
+  const std::scoped_lock lock(mutex_);
+  places_[++last_id_].state = std::move(state);
+  carry_out(catalogue_.add(last_id_, std::move(summary)));
+}
+
+StatePtr Store::take_for(const Summary& request, std::size_t present) {
+  const std::scoped_lock lock(mutex_);
+  while (const std::optional<Id> id = catalogue_.best_for(request, present)) {
+    if (StatePtr state = state_of(*id)) {
+      carry_out(catalogue_.use(*id, request));
+      return state;
+    }
+  }
+  return nullptr;
+}
+
+StatePtr Store::load(Id id) {
+  const std::scoped_lock lock(mutex_);
+  return places_.contains(id) ? state_of(id) : nullptr;
+}
+
+StatePtr Store::state_of(Id id) {
+  const Place& place = places_.at(id);
+  if (place.state) { return place.state; }
+  finish_writing();
+  const auto began = std::chrono::steady_clock::now();
+  StatePtr state = place.file.read();
+  if (state) {
+    note_speed(catalogue_.speeds.disk_bytes_per_s, state->bytes.size(),
+               std::chrono::steady_clock::now() - began);
+  } else {
+    std::fprintf(stderr, "states: %s is gone or damaged\n", place.file.path.c_str());
+    drop(id);
+  }
+  return state;
+}
+
+void Store::erase(engine::Erasure erasure) {
+  const std::scoped_lock lock(mutex_);
+  Catalogue::Orders orders;
+  for (const auto& [id, it] : catalogue_.entries()) {
+    if (is_erased_by(erasure, it.label)) { orders.to_delete.push_back(id); }
+  }
+  carry_out(orders);
+}
+
+void Store::write_all() {
+  const std::scoped_lock lock(mutex_);
+  carry_out(catalogue_.evict_all());
+  finish_writing();
+}
+
+void Store::carry_out(const Catalogue::Orders& orders) {
+  for (const Id id : orders.to_delete) { drop(id); }
+  if (orders.to_write.empty()) { return; }
+  finish_writing();
+  std::vector<Id> gone;  // any engine may have needed their room
+  for (const auto& [id, it] : places_) {
+    if (!it.state && !platform::status_of(it.file.path)) { gone.push_back(id); }
+  }
+  for (const Id id : gone) { drop(id); }
+  std::vector<std::tuple<StateFile, Summary, StatePtr>> work;
+  for (const Id id : orders.to_write) {
+    const Summary& summary = catalogue_.entries().at(id);
+    Place& place = places_.at(id);
+    place.file = new_file(summary.label);
+    work.emplace_back(place.file, summary, std::move(place.state));
+  }
+  writing_ = std::async(std::launch::async, [this, work = std::move(work)]() mutable {
+    for (auto& [file, summary, state] : std::exchange(work, {})) {
+      const std::int64_t age_s = unix_time_s() - summary.used_at_s;
+      if (file.path.empty() || !make_room_for_state(place_, summary.bytes, age_s)) { continue; }
+      file.write(summary, *state);
+      std::error_code none;
+      fs::last_write_time(file.path, fs::file_time_type::clock::now() - (age_s * 1s), none);
+    }
+  });
+}
+
+void Store::drop(Id id) {
+  catalogue_.remove(id);
+  const Place place = std::move(places_.extract(id).mapped());
+  if (place.file.path.empty()) { return; }
+  finish_writing();
+  platform::remove_file(place.file.path);
+}
+
+void Store::finish_writing() {
+  if (writing_.valid()) { std::exchange(writing_, {}).wait(); }
+}
+
+}  // namespace murmur::states

@@ -1,0 +1,104 @@
+#include "engine/state_folder.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <random>
+#include <vector>
+
+#include "platform/files.h"
+
+namespace murmur::engine {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct StateFile {
+  fs::path path;
+  std::uint64_t bytes = 0;
+  std::chrono::seconds age{};
+};
+
+/// Returns the oldest first.
+std::vector<StateFile> files_in(const std::string& folder) {
+  std::vector<StateFile> files;
+  std::error_code gone;  // other engines delete files and folders meanwhile
+  for (const fs::directory_entry& part : fs::directory_iterator(folder, gone)) {
+    for (const fs::directory_entry& it : fs::directory_iterator(part.path(), gone)) {
+      if (it.path().extension() != kOwnState && it.path().extension() != kMembersState) {
+        continue;
+      }
+      const std::uint64_t bytes = it.file_size(gone);
+      const auto written = it.last_write_time(gone);
+      if (gone) { continue; }
+      const auto age = fs::file_time_type::clock::now() - written;
+      files.push_back({it.path(), bytes, std::chrono::ceil<std::chrono::seconds>(age)});
+    }
+  }
+  std::ranges::sort(files, std::greater(), &StateFile::age);
+  return files;
+}
+
+std::string stamp_file(const std::string& folder, Erasure erasure) {
+  return folder + (erasure == Erasure::All ? "/erased-all" : "/erased-members");
+}
+
+Result<void> remove_whole(const fs::path& path) {
+  std::error_code error;
+  fs::remove_all(path, error);
+  if (error) { return Error{"cannot delete " + path.string() + ": " + error.message()}; }
+  return {};
+}
+
+}  // namespace
+
+bool keeps_chats(const std::string& folder) {
+  return !folder.empty() && platform::status_of(folder + kKeptStates);
+}
+
+Result<void> keep_chats(const std::string& folder, bool keeps) {
+  if (folder.empty()) { return Error{"this node has no data folder in which to keep chats"}; }
+  return keeps ? make_private_folders(folder + kKeptStates) : remove_whole(folder + kKeptStates);
+}
+
+Result<void> erase_states(const std::string& folder, Erasure erasure) {
+  if (!platform::status_of(folder)) { return {}; }
+  for (const StateFile& it : files_in(folder)) {
+    if (erasure == Erasure::OfMembers && it.path.extension() == kOwnState) { continue; }
+    if (auto removed = remove_whole(it.path); !removed) { return removed; }
+  }
+  return write_private_file(stamp_file(folder, erasure), std::to_string(std::random_device()()));
+}
+
+std::string last_erasure(const std::string& folder, Erasure erasure) {
+  constexpr std::size_t kBytesMax = 64;
+  if (folder.empty()) { return ""; }
+  const Result<std::string> stamp = read_file(stamp_file(folder, erasure), kBytesMax);
+  return stamp ? *stamp : "";
+}
+
+void delete_old_states(const std::string& folder) {
+  for (const StateFile& it : files_in(folder)) {
+    // A clock that was set back must not make a file stay for years.
+    if (std::chrono::abs(it.age) > std::chrono::days(30)) { (void)remove_whole(it.path); }
+  }
+}
+
+bool make_room_for_state(const StatePlace& place, std::uint64_t bytes, std::int64_t age_s) {
+  constexpr std::uint64_t kReserveBytes = std::uint64_t{2} << 30U;
+  const std::vector<StateFile> files = files_in(place.folder);
+  std::uint64_t used = 0;
+  for (const StateFile& it : files) { used += it.bytes; }
+  std::error_code unknown;
+  const std::uint64_t room = used + fs::space(place.folder, unknown).available;
+  const std::uint64_t limit = std::min(place.quota_bytes, room - std::min(room, kReserveBytes));
+  auto last = files.begin();
+  for (; used + bytes > limit && last != files.end() && last->age.count() >= age_s; ++last) {
+    used -= last->bytes;
+  }
+  if (unknown || used + bytes > limit) { return false; }
+  return std::all_of(files.begin(), last,
+                     [](const StateFile& it) { return remove_whole(it.path).has_value(); });
+}
+
+}  // namespace murmur::engine

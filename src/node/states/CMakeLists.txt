@@ -1,0 +1,1 @@
+murmur_module(states DEPENDS base prompt)
