@@ -108,14 +108,14 @@ def start_rpc(setup: Setup, lab: Lab, mode: str = "layer") -> Api:
     return api
 
 
-def start_ollama(setup: Setup, lab: Lab, ollama: str) -> Api:
+def start_ollama(setup: Setup, lab: Lab, ollama: str, template: str = "") -> Api:
     host = lab.hosts[0]
     api = Api(11434, host.connect)
     settings = {"HOME": str(setup.logs), "OLLAMA_NO_CLOUD": "1", "OLLAMA_KEEP_ALIVE": "1h"}
     host.start([ollama, "serve"], setup.log(host), **settings)
     host.wait_until(lambda: api.status_of("/"), "Ollama")
     recipe = setup.logs / "Modelfile"
-    recipe.write_text(f"FROM {setup.model}\nPARAMETER num_thread 1\n")
+    recipe.write_text(f"FROM {setup.model}\nPARAMETER num_thread 1\n{template}")
     if host.output_of([ollama, "create", "same", "--file", recipe]) is None:
         raise LabError("Ollama does not take the model")
     return api

@@ -10,7 +10,7 @@ namespace {
 using Why = Residence::Order::Why;
 
 constexpr int kLoadsInTurn = 4;
-/// An eviction also costs a chat its prompt cache, so a batch waits until the chat seems over.
+/// An eviction also sends a chat's state to the disk, so a batch waits until the chat seems over.
 constexpr int kLoadsInChatPause = 10;
 /// Background work that has waited this long also takes the short pauses of a chat.
 constexpr Duration kDeferredMax = std::chrono::minutes(2);

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 #include "api/anthropic/messages_blocks.h"
 #include "api/chat/chat_translation.h"
@@ -120,7 +121,16 @@ void translate_messages(const Field& body, Attachments attachments, JsonWriter& 
   if (body["system"].exists()) { messages.add_text("system", system_text(body["system"])); }
   const std::vector<Field> given = body["messages"].items(kEntriesMax);
   const std::size_t newest = newest_question(given);
-  for (std::size_t i = 0; i < given.size(); ++i) {
+  // Claude Code sends a part of its instructions after the first question. Before that, the model
+  // need not read them again for each new one.
+  std::vector<std::size_t> order(given.size());
+  std::iota(order.begin(), order.end(), 0);
+  const auto is_by = [&given](std::string_view role) {
+    return [&given, role](std::size_t i) { return given[i]["role"].text() == role; };
+  };
+  std::stable_partition(order.begin(), std::ranges::find_if(order, is_by("assistant")),
+                        is_by("system"));
+  for (const std::size_t i : order) {
     const Field& message = given[i];
     const Field content = message["content"];
     if (content.is_list()) {

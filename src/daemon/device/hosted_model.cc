@@ -318,7 +318,6 @@ Result<std::string> HostedModel::widen(std::uint32_t wanted) {
   using Path = Result<std::string>;
   const std::uint32_t present = link_.info().context_tokens;
   if (present >= wanted) { return Path(boost::system::in_place_value); }
-  if (config_.is_context_set) { return Error{"the node was started with --ctx"}; }
   const auto summary = engine::check_gguf(config_.model_path);
   std::optional<Sized> file = sized(config_);
   if (!summary || !file || split_) {
@@ -328,6 +327,7 @@ Result<std::string> HostedModel::widen(std::uint32_t wanted) {
     wanted = static_cast<std::uint32_t>(summary->context_tokens);
   }
   if (present >= wanted) { return Error{"the model was not trained for more"}; }
+  if (config_.is_context_set) { return Error{"the node was started with --ctx"}; }
   file->model.tokens = std::uint64_t{config_.slots} * wanted;
   if (!file->model.alone_in(room_.bytes())) {
     return Error{"the model would need " + std::to_string(file->model.whole_bytes() / 1'000'000) +

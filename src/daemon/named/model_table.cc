@@ -388,7 +388,9 @@ void ModelTable::note(Entry& entry) {
   }
   const Instant now = host_.driver.loop().now();
   residence_.note(now, entry.key, use);
-  if (entries_.size() > 1) { settle_at(now); }
+  if (entries_.size() > 1 || residence_.phase(Residence::kOwn) != Residence::Phase::Open) {
+    settle_at(now);
+  }
 }
 
 /// Follows what no step of a core reports: files, memory, and the end of the own model's start.

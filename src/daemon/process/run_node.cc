@@ -99,6 +99,10 @@ Result<ScratchFolder> open_states(const NodeConfig& config, engine::StatePlace& 
   if (engine::keeps_chats(folder) && quota_mib > 0) {
     spdlog::info("chats are kept for 30 days, also deleted ones; murmur forget erases them");
   }
+  const engine::StatePlace unlimited{folder, {}, {}, UINT64_MAX};
+  if (quota_mib > 0 && !make_room_for_state(unlimited, 1, INT64_MAX)) {
+    spdlog::warn("the disk of {} has less than 2 GiB free, so no chat is cached there", folder);
+  }
   return own;
 }
 
@@ -130,6 +134,7 @@ class NodeProcess {
     device_.phone().resume(file, server_->port());
     wait_for_signal();
     tasks_.spawn(watch_power());
+    tasks_.spawn(tend_states());
     write_itself_down();
     tasks_.spawn(watch_model());
     if (config_.offers_arrangement) {
@@ -355,7 +360,6 @@ class NodeProcess {
     bool on_battery = false;
     for (std::int64_t second = 0, seconds_left = 0;; ++second, --seconds_left) {
       if (second % 5 == 0) { on_battery = platform::runs_on_battery(); }  // firmware may be slow
-      if (second % 3600 == 0) { engine::delete_old_states(plan_.states.folder); }
       if (on_battery != loop.core().on_battery()) { loop.tell(node::PowerChanged{on_battery}); }
       const bool has_job = loop.core().has_work() || named_.idle_for() == 0s;
       seconds_left = std::max({seconds_left, has_job ? kSecondsAfterJob : 0,
@@ -363,6 +367,17 @@ class NodeProcess {
       if (seconds_left == 0) { awake.reset(); }
       if (seconds_left > 0 && !awake) { awake = platform::stay_awake(); }
       timer.expires_after(1s);
+      co_await timer.async_wait(net::kNoThrow);
+    }
+  }
+
+  asio::awaitable<void> tend_states() {
+    asio::steady_timer timer(io_);
+    while (!stopping_ && !plan_.states.folder.empty()) {
+      engine::delete_old_states(plan_.states.folder);
+      (void)platform::make_folder(plan_.states.folder);  // the owner may have deleted them
+      (void)platform::make_folder(plan_.states.scratch);
+      timer.expires_after(std::chrono::minutes(1));
       co_await timer.async_wait(net::kNoThrow);
     }
   }

@@ -8,6 +8,7 @@ import { Hub } from '../support/hub.mjs';
 import {
   binary, buildDir, eventually, gossipNode, run, scratch, script, tinyModel,
 } from '../support/murmur.mjs';
+import { keys, onTerminal } from '../support/terminal.mjs';
 
 const model = readFileSync(join(buildDir, 'models', 'specialist-1.gguf'));
 
@@ -151,4 +152,24 @@ test('up remembers the settings of its model, and flags override them', async (t
   assert.equal(await slotsAfter('--model', tinyModel(1)), 3);
   assert.equal(await slotsAfter('--slots', '2'), 2);
   assert.equal(await slotsAfter('--model', tinyModel(2)), 1);
+});
+
+test('an open chat keeps its node, which only unloads the model', async (t) => {
+  const { env, murmur } = await setUp(t);
+  const file = tinyModel(1);
+  const node = spawn(binary, ['serve', '--model', file, '--port', '0', '--stop-when-idle', '3'], {
+    env: { ...process.env, ...env },
+  });
+  t.after(() => node.kill());
+  let log = '';
+  node.stderr.setEncoding('utf8').on('data', (text) => (log += text));
+  await eventually(async () => /tiny-1.*idle/.test((await murmur('ps')).stdout), 'the node');
+  const chat = onTerminal(t, ['run', file, '--max-tokens', '2'], env);
+  chat.type(`Hi${keys.enter}`);
+  await eventually(() => /unloading tiny-1/.test(log), 'it unloads the model');
+  chat.type(`Hello${keys.enter}`);
+  await eventually(() => /loading tiny-1 again/.test(log), 'the same node answers');
+  assert.equal(node.exitCode, null);
+  chat.child.kill();
+  await eventually(() => node.exitCode === 0, 'it stops after the chat');
 });

@@ -7,7 +7,11 @@ import { ask, eventually, gossipNode, run } from '../support/murmur.mjs';
 import { get } from '../support/shelves.mjs';
 
 const deep = (t, family) => familyModel(t, family, {}, { isDeep: true });
-const given = (node) => [...node.log.join('').matchAll(/giving (\d+) of (\d+) tokens, in (\d+)/g)];
+/** Leaves out the beginnings that all prompts share. */
+const given = (node) =>
+  [...node.log.join('').matchAll(/giving (\d+) of (\d+) tokens, in (\d+)/g)]
+    .map((it) => it.slice(1).map(Number))
+    .filter(([tokens]) => tokens > 600);
 const traced = { murmur: { trace: true } };
 
 async function household(t, model, flags) {
@@ -67,50 +71,54 @@ for (const family of ['granite', 'gemma3', 'qwen35']) {
     const branch = await beginning.probe(attic, story(3, 40));
     const slack = family === 'granite' ? 64 : 512;
     assert.ok(branch.read <= 100 + slack, `${branch.read} read`);
-    const [[, tokens, all]] = given(desk);
+    const [[tokens, all]] = given(desk);
     assert.ok(tokens <= branch.tokens - 40 && all > branch.tokens + 800);
     const alone = { model: 'local', cache_prompt: false };
     assert.ok(distance(branch, await beginning.probe(attic, story(3, 40), alone)) < rounding);
 
     const expected = await chat.probe(attic, 'And then?', alone);
-    assert.equal((await run(['forget', '--node', attic.url], { env: { HOME: attic.data, XDG_DATA_HOME: attic.data } })).code, 0);
+    const headers = { 'content-type': 'application/json' };
+    await fetch(`${attic.url}/murmur/chats`, { method: 'POST', headers, body: '{"erase":true}' });
     const turn = await chat.ask(attic);
     assert.ok(turn.again <= slack, `${turn.again} read again`);
     assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
-    const [first, second] = given(desk).map((it) => Number(it[3]));
+    const [first, second] = given(desk).map((it) => it[2]);
     assert.ok(first < second, 'the first state had none of the later tokens');
   });
 }
 
-test('the state of a private question stays on its device', async (t) => {
+test('only members that may see a chat get its state, and none of a private one', async (t) => {
   const [desk, attic, guest] = await household(t, deep(t, 'qwen2'), {
     desk: ['--share-with', 'attic'],
     attic: [],
     guest: [],
   });
-  const library = `${desk.url}/murmur/library?name=diary&file=diary.txt&stamp=1&local=true`;
-  const added = await fetch(library, { method: 'POST', body: story(4, 900) });
-  assert.ok(added.ok, await added.text());
-  const file = { type: 'file', file: { file_id: 'library-diary' } };
-  await desk.client.chat.completions.create(
-    ask([file, { type: 'text', text: 'Summarise it.' }], { max_tokens: 4 }),
-  );
-  const [{ prompt }] = await get(desk, '/slots');
-  assert.match(prompt, new RegExp(story(4, 900).slice(0, 20)));
-
+  // Attic has the same diaries, so its prompts about them are desk's.
+  const askLibrary = async (node, seed, query = '') => {
+    const place = `${node.url}/murmur/library?name=diary${seed}&file=diary.txt&stamp=1${query}`;
+    assert.ok((await fetch(place, { method: 'POST', body: story(seed, 900) })).ok);
+    const file = { type: 'file', file: { file_id: `library-diary${seed}` } };
+    const question = [file, { type: 'text', text: 'Summarise it.' }];
+    await node.client.chat.completions.create(ask(question, { max_tokens: 4 }));
+  };
+  await askLibrary(desk, 7, '&local=true');
+  await askLibrary(desk, 8);
   const wishes = [{ model: 'local' }, { murmur: { layers: 0 } }, {}];
   const chats = wishes.map(() => new Chat(''));
   for (const [i, chat] of chats.entries()) await chat.ask(desk, story(i + 1, 900), wishes[i]);
   await occupy(t, desk);
   await heard(attic, desk, true);
-  const readsAll = async (chat, node) => assert.ok((await chat.probe(node, 'So?')).read > 900);
-  await readsAll(chats[0], attic);
-  await readsAll(chats[1], attic);
+
+  const read = async (chat, node) => (await chat.probe(node, 'So?')).read;
+  await askLibrary(attic, 7);
+  assert.ok((await read(chats[0], attic)) > 900);
+  assert.ok((await read(chats[1], attic)) > 900);
+  assert.ok((await read(chats[2], guest)) > 900);
   assert.deepEqual(given(desk), []);
-  await occupy(t, attic);
-  await heard(guest, attic, true);
-  await readsAll(chats[2], guest);
-  assert.deepEqual(given(desk), []);
+  await guest.stop();
+  assert.ok((await read(chats[2], attic)) < 100);
+  await askLibrary(attic, 8);
+  assert.equal(given(desk).length, 2);
 });
 
 test("a member's chat is kept only if both keep chats, and leave erases it", async (t) => {

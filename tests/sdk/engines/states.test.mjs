@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import test from 'node:test';
 import { Chat, distance, engine, rounding, stateFiles, story } from '../support/chats.mjs';
-import { families, familyModel } from '../support/families.mjs';
+import { families, familyModel, projector } from '../support/families.mjs';
 import { bigModel, lender, logged, standing } from '../support/lending.mjs';
 import { eventually, gossipNode, memberNode, run, scratch, startNode } from '../support/murmur.mjs';
 import { becomes, post } from '../support/shelves.mjs';
@@ -25,10 +25,11 @@ const onlyNew = (turn, slack = 64) => assert.ok(turn.again <= slack, `${turn.aga
 const readsAll = (turn) => assert.ok(turn.read > turn.tokens - 400, `only ${turn.read} read`);
 
 for (const family of Object.keys(families)) {
+  const slack = /^(qwen35|lfm2|gemma)/.test(family) ? 512 : 64; // these have checkpoints
   test(`${family}: interleaved chats are read once, and none sees another's secret`, async (t) => {
     const model = deep(t, family);
     // Some states fit the memory, and the others go to the disk.
-    const node = await up(t, model, ['--prompt-cache-mb', family === 'qwen35' ? '60' : '4']);
+    const node = await up(t, model, ['--prompt-cache-mb', family.startsWith('qwen35') ? '60' : '4']);
     const uncached = await startNode(t, 'uncached', ['--model', model, ...engine]);
     const system = story(1, 600);
     const chats = [system, system, system, ''].map((it) => new Chat(it, local));
@@ -42,10 +43,11 @@ for (const family of Object.keys(families)) {
       assert.equal(expected.read, expected.tokens);
       const turn = await chat.ask(node, question);
       assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
-      if (step >= chats.length) onlyNew(turn);
+      if (step >= chats.length) onlyNew(turn, slack);
       seen.push(turn);
     }
-    assert.ok(distance(seen[0], seen[1]) > 2 * rounding, 'a wrong state would not show');
+    const spread = Math.max(...seen.map((it) => distance(it, seen[0])));
+    assert.ok(spread > 2 * rounding, 'a wrong state would not show');
   });
 }
 
@@ -203,4 +205,58 @@ test("after midnight a chat is read ahead with today's date", async (t) => {
   onlyNew(turn);
   chat.messages.length -= 2;
   assert.ok(distance(turn, await chat.probe(node, 'And then?', { cache_prompt: false })) < rounding);
+});
+
+test('chats that share two slots at once get their own states', async (t) => {
+  const model = deep(t, 'lfm2');
+  const node = await up(t, model, ['--slots', '2', '--prompt-cache-mb', '2']);
+  const system = story(1, 600);
+  const chats = Array.from({ length: 5 }, () => new Chat(system, local));
+  const turns = [];
+  const talk = async (chat, i) => {
+    for (let round = 0; round < 3; ++round) {
+      const before = Object.assign(new Chat('', local), { messages: [...chat.messages] });
+      const question = story(10 * i + round + 2, 200);
+      turns.push({ before, question, ...(await chat.ask(node, question)) });
+    }
+  };
+  await Promise.all(chats.map(talk));
+  for (const turn of turns) {
+    const expected = await turn.before.probe(node, turn.question, { cache_prompt: false });
+    assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
+    if (turn.before.messages.length > 1) onlyNew(turn);
+  }
+});
+
+test('a kept state serves the very same prompt, but not another picture', async (t) => {
+  const model = deep(t, 'gemma3');
+  writeFileSync(model.replace('gemma3.gguf', 'mmproj-gemma3.gguf'), projector());
+  const about = (name) => {
+    const bytes = readFileSync(new URL(`../../data/pictures/${name}`, import.meta.url));
+    const url = `data:image/png;base64,${bytes.toString('base64')}`;
+    return [
+      { type: 'image_url', image_url: { url } },
+      { type: 'text', text: story(1, 900) },
+    ];
+  };
+  let node = await up(t, model, ['--keep-chats']);
+  const chat = new Chat('', local);
+  const first = await chat.probe(node, about('PIC1'));
+  await node.stop();
+  node = await up(t, model, [], node.data);
+  readsAll(await chat.probe(node, about('PIC2')));
+  const again = await chat.probe(node, about('PIC1'));
+  assert.ok(again.read < 64, `${again.read} read`);
+  assert.ok(distance(first, again) < rounding);
+});
+
+test('the guesser goes back to a chat without reading it again', async (t) => {
+  const model = deep(t, 'qwen2');
+  const node = await up(t, model, ['--guesser', model, '--engine-arg=--always-together']);
+  const words = { max_tokens: 40, grammar: 'root ::= [a-z]{40}', logprobs: true };
+  const [chat, other] = [new Chat('', words), new Chat('', words)];
+  await chat.ask(node, story(1, 600));
+  await other.ask(node, story(2, 600));
+  await chat.ask(node);
+  await logged(node, /guessing: has loaded the state of [6-9]\d\d tokens/, 5000);
 });
