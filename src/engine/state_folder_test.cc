@@ -14,7 +14,7 @@ namespace {
 namespace fs = std::filesystem;
 using Names = std::set<std::string>;
 
-class StateFolder : public testing::Test {
+class StateFolder : public ::testing::Test {
  protected:
   StateFolder() { EXPECT_TRUE(keep_chats(folder_.path(), true)); }
 

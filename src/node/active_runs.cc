@@ -379,7 +379,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
                                             demand, line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
-    if (!active.run.plan().background) { note_reader(node_, node_.self.id, task.prompt); }
+    if (!active.run.plan().background) { note_reader(node_, node_.self.id, task); }
     return;
   }
   end_at_once(now, active, start.attempt, {.failure = std::get<Failure>(std::move(offered))});
@@ -412,7 +412,7 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
       call,
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
-  if (!is_background && !gives_way) { note_reader(node_, start.state->proposer, task.prompt); }
+  if (!is_background && !gives_way) { note_reader(node_, start.state->proposer, task); }
   prompt::Sampling sampling = task.sampling;
   // The peer does not know whom this node's owner has excluded. One that was named by hand, whose
   // engine is not known, may belong to another cluster.

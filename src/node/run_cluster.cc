@@ -22,9 +22,9 @@ bool allows_partners(const moa::Plan& plan) {
          !(plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty()));
 }
 
-void note_reader(const NodeParts& node, NodeId member, const prompt::Prompt& prompt) {
-  if (prompt.proposals) { return; }
-  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*prompt.conversation);
+void note_reader(const NodeParts& node, NodeId member, const moa::Task& task) {
+  if (task.prompt.proposals || task.purpose == moa::Purpose::Read) { return; }
+  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*task.prompt.conversation);
   if (!keys.empty()) { node.memory.read(memory_key(member, keys.back()), member); }
 }
 

@@ -39,7 +39,7 @@ using JobCounts = std::map<NodeId, std::size_t>;
 /// Returns whether members that a run has not asked may see its prompts, to help with them.
 [[nodiscard]] bool allows_partners(const moa::Plan& plan);
 /// Notes that a member is asked to read a conversation.
-void note_reader(const NodeParts& node, NodeId member, const prompt::Prompt& prompt);
+void note_reader(const NodeParts& node, NodeId member, const moa::Task& task);
 
 /// Shows one run the nodes that it may ask, at one moment.
 class RunCluster final : public moa::Cluster {

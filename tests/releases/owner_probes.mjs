@@ -38,6 +38,8 @@ export async function ownership(node, note) {
     ['rename (too long)', { display_name: 'a'.repeat(65) }, 400],
     ['rename (taken)', { display_name: 'attic' }, 409],
     ['lend', { bytes: 0 }],
+    ['chats', { keep: false }],
+    ['context', { tokens: 1 }],
     ['admit (nobody waits)', { digits: '568412' }, 409],
     ['remove (unknown)', { member: 'absent' }, 409],
     ['models/stop', {}],

@@ -195,7 +195,6 @@ void Slots::save_all() {
   if (!store_.may_write({.asker = prompt::Asker::Own})) { return; }
   run_in_server(Errand([this](const std::vector<hooks::Slot>& slots) {
     for (const hooks::Slot& slot : slots) {
-      if (!slot.is_idle && !contents_[slot.sequence].is_busy) { continue; }
       const Summary it = refresh(slot);
       if (store_.may_write(it.label)) { save(slot, it, {}); }
     }

@@ -50,21 +50,21 @@ std::vector<Member> for_choice(std::vector<Member> members, const RunView& run) 
   return members;
 }
 
-std::size_t soonest_copy(const std::vector<Member>& members, std::size_t first,
+std::size_t soonest_copy(const std::vector<Member>& members, std::size_t lead, std::size_t best,
                          const RunView& run) {
-  const Member& usual = members[first];
-  if (run.plan.wait_for_all || run.plan.fan_out == 0) { return first; }
-  std::map<std::size_t, double> done;  // the work of reading that each copy is spared
-  double fetched = 0;
+  const Member& usual = members[lead];
+  if (run.plan.wait_for_all || run.plan.fan_out == 0) { return lead; }
+  std::map<std::size_t, double> done;     // the work of reading that each member is spared
+  std::map<std::string, double> fetched;  // the same for each model
   for (std::size_t i = 0; i < members.size(); ++i) {
-    if (i != first && (members[i].model != usual.model || members[i].claim == Claim::Refuted)) {
-      continue;
-    }
-    const Cluster::Cached cached = run.cluster.cached_on(members[i]);
+    const Member& it = members[i];
+    const bool is_copy = it.model == usual.model || it.model == members[best].model;
+    if (i != lead && (!is_copy || it.claim == Claim::Refuted)) { continue; }
+    const Cluster::Cached cached = run.cluster.cached_on(it);
     done[i] = prompt::reading_work(static_cast<double>(cached.tokens));
-    if (cached.may_be_fetched) { fetched = std::max(fetched, done[i]); }
+    if (cached.may_be_fetched) { fetched[it.model] = std::max(fetched[it.model], done[i]); }
   }
-  if (std::ranges::all_of(done, [](const auto& it) { return it.second == 0; })) { return first; }
+  if (std::ranges::all_of(done, [](const auto& it) { return it.second == 0; })) { return lead; }
   const double all =
       prompt::reading_work(static_cast<double>(prompt::estimated_tokens(*run.conversation)));
   const auto seconds = [&](std::size_t i) {
@@ -72,12 +72,12 @@ std::size_t soonest_copy(const std::vector<Member>& members, std::size_t first,
     // A member that was not measured counts as equally fast.
     const Member& writer = it.write_per_s > 0 && usual.write_per_s > 0 ? it : usual;
     const double per_s = it.read_per_s > 0 ? it.read_per_s : usual.read_per_s;
-    const double unread = all - std::max(done[i], fetched * kTuning.choice.spared_by_fetching);
+    const double spared = std::max(done[i], fetched[it.model] * kTuning.choice.spared_by_fetching);
     return it.wait_seconds + writer.seconds - writer.wait_seconds +
-           (unread / (per_s > 0 ? per_s : kTuning.choice.unknown_read_per_s));
+           ((all - spared) / (per_s > 0 ? per_s : kTuning.choice.unknown_read_per_s));
   };
-  for (const auto& [i, work] : done) { first = seconds(i) < seconds(first) ? i : first; }
-  return first;
+  for (const auto& [i, work] : done) { lead = seconds(i) < seconds(lead) ? i : lead; }
+  return lead;
 }
 
 std::vector<Member> best_of(std::vector<Member> members, const RunView& run, Effort effort,

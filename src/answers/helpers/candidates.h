@@ -25,10 +25,10 @@ namespace murmur::moa {
 /// A task gets the member as it is, so that its client hears why it waits.
 [[nodiscard]] std::vector<Member> for_choice(std::vector<Member> members, const RunView& run);
 
-/// Returns the member with the model of `first` that would answer soonest, counting its queue and
-/// what it would have to read. That is `first` if none of them has read a part of the chat.
-[[nodiscard]] std::size_t soonest_copy(const std::vector<Member>& members, std::size_t first,
-                                       const RunView& run);
+/// Returns the member with the model of `lead` or of `best` that would answer soonest, counting its
+/// queue and what it would have to read. That is `lead` if none has read a part of the chat.
+[[nodiscard]] std::size_t soonest_copy(const std::vector<Member>& members, std::size_t lead,
+                                       std::size_t best, const RunView& run);
 
 /// Returns up to `count` members in the order in which they should write an answer alone.
 [[nodiscard]] std::vector<Member> best_of(std::vector<Member> members, const RunView& run,

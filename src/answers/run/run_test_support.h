@@ -39,6 +39,8 @@ struct TestCluster final : Cluster {
   }
   ReadingMemory& memory() override { return remembered; }
   std::vector<Dispute>& disputes() override { return disputed; }
+  Cached cached_on(const Member& member) override { return cached[member.name]; }
+  std::map<std::string, Cached> cached;
   ReadingMemory remembered;
   std::vector<Dispute> disputed;
   std::vector<std::optional<std::uint64_t>> seeds;  ///< of all draws

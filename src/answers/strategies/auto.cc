@@ -262,7 +262,9 @@ class Auto final : public Machine {
     const auto slow = keeps_panel ? std::nullopt : slow_leader(run, members);
     if (slow) { chosen.members = {*slow}; }
     if (chosen.members.empty()) { return false; }
-    const std::size_t soonest = soonest_copy(members, chosen.members.front(), run);
+    const std::size_t soonest =
+        soonest_copy(members, chosen.members.front(),
+                     slow.value_or(checks ? chosen.members.front() : chosen.first_choice), run);
     const bool follows_chat = std::ranges::count(chosen.members, soonest) == 0;
     if (follows_chat) { chosen.members.front() = soonest; }
     std::vector<Member> panel;

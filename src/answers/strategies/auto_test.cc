@@ -67,6 +67,26 @@ TEST_F(AutoAmongMembers, TheAskedNodeAnswersAloneIfItIsTheStrongest) {
   EXPECT_EQ(open(), "generate alone");
 }
 
+TEST_F(AutoAmongMembers, AChatStaysWithTheMemberThatHasReadItButNotWithAWorseModel) {
+  std::string question = kEssay;
+  while (question.size() < 8000) { question += " And tell more."; }
+  const auto asked = [&](const char* holder, Cluster::Cached cached, double wait_seconds) {
+    ask(question.c_str(), {0.3, 0.7, 0.7});
+    members_[2].model = members_[1].model;
+    for (Member& it : members_) { it.context_tokens = 0; }
+    members_[2].wait_seconds = wait_seconds;
+    members_[2].seconds += wait_seconds;
+    run_->cluster.cached[holder] = cached;
+    return open();
+  };
+  EXPECT_EQ(asked("node-3", {0, false}, 0), "node-2");
+  EXPECT_EQ(asked("node-3", {2000, true}, 0), "node-3");
+  EXPECT_EQ(asked("node-1", {2000, true}, 0), "node-2");
+  EXPECT_EQ(asked("node-3", {2000, true}, 20), "node-2") << "fetching beats waiting";
+  EXPECT_EQ(asked("node-3", {2000, false}, 20), "node-3") << "waiting beats reading";
+  EXPECT_EQ(asked("node-3", {2000, false}, 200), "node-2");
+}
+
 TEST_F(AutoAmongMembers, IfTheStrongestIsGoneTheNextOneContinuesItsText) {
   ask(kEssay, {0.3, 0.7, 0.5});
   ASSERT_EQ(open(), "node-2");

@@ -241,11 +241,11 @@ test('a kept state serves the very same prompt, but not another picture', async 
   };
   let node = await up(t, model, ['--keep-chats']);
   const chat = new Chat('', local);
-  const first = await chat.probe(node, about('PIC1'));
+  const first = await chat.probe(node, about('black-dot.png'));
   await node.stop();
   node = await up(t, model, [], node.data);
-  readsAll(await chat.probe(node, about('PIC2')));
-  const again = await chat.probe(node, about('PIC1'));
+  readsAll(await chat.probe(node, about('white-dot.png')));
+  const again = await chat.probe(node, about('black-dot.png'));
   assert.ok(again.read < 64, `${again.read} read`);
   assert.ok(distance(first, again) < rounding);
 });
