@@ -16,6 +16,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
+from functools import partial
 
 from support.split.devices import Setup, devices, forget
 from support.stability_plots import draw
@@ -60,7 +61,8 @@ class Chat:
         self.messages.append({"role": "user", "content": self.question})
         body: Json = {"model": model, "messages": self.messages, "stream": True, "temperature": 0}
         body |= {"max_tokens": 4, "stream_options": {"include_usage": True}}
-        began, first_word_s, usage = time.monotonic(), None, {}
+        began, first_word_s = time.monotonic(), None
+        usage: Json = {}
         for chunk in api.chunks(body, LOAD_TIMEOUT_S):
             if text_in(chunk) and first_word_s is None:
                 first_word_s = time.monotonic() - began
@@ -193,7 +195,7 @@ def plot(path: pathlib.Path, waits: dict[str, dict[str, list[float]]]) -> None:
         "set key above horizontal reverse Left samplen 1",
         "plot " + ", ".join(bars),
     ]
-    draw(path, (860, 480), lines, blocks)  # type: ignore[no-untyped-call]
+    draw(path, (860, 480), lines, blocks)
 
 
 def main() -> None:
@@ -210,12 +212,12 @@ def main() -> None:
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
     systems: dict[str, tuple[pathlib.Path, Callable[[Setup, Lab, Json], Json]]] = {
-        "Murmur": (program.MURMUR, lambda *day: murmur_day(*day, ["--keep-chats"]))
+        "Murmur": (program.MURMUR, partial(murmur_day, keeps=["--keep-chats"]))
     }
     if args.earlier:
-        systems["Murmur 50c2586a"] = (args.earlier, lambda *day: murmur_day(*day, []))
+        systems["Murmur 50c2586a"] = (args.earlier, partial(murmur_day, keeps=[]))
     if args.ollama:
-        systems["Ollama"] = (program.MURMUR, lambda *day: ollama_day(*day, args.ollama))
+        systems["Ollama"] = (program.MURMUR, partial(ollama_day, ollama=args.ollama))
     for number in range(args.rounds):
         for system, (murmur, live) in systems.items():
             if (trial := f"{system}/{number}") in finished_in(args.out):

@@ -70,8 +70,7 @@ if(MURMUR_BUNDLED_ENGINE)
     PUBLIC murmur_engine_chat murmur_engine_threads murmur_states murmur_version)
   target_compile_definitions(murmur_engine_partners PRIVATE
     $<TARGET_PROPERTY:server-context,COMPILE_DEFINITIONS>)
-  target_include_directories(murmur_engine_partners SYSTEM PRIVATE ${murmur_llama_cpp}/src
-    ${murmur_llama_cpp}/tools/mtmd)
+  target_include_directories(murmur_engine_partners SYSTEM PRIVATE ${murmur_llama_cpp}/src)
   # Its time goes to ggml and the kernel.
   target_compile_options(murmur_engine_partners PRIVATE $<$<CONFIG:Release>:-O1>)
   murmur_unity_build(murmur_engine_partners)

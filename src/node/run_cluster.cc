@@ -17,9 +17,11 @@ std::uint64_t memory_key(NodeId member, const prompt::ChatKey& chat) {
 }  // namespace
 
 bool allows_partners(const moa::Plan& plan) {
+  const bool stays =
+      plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty());
   return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
          !plan.strategy.name.starts_with("minion") &&
-         !(plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty()));
+         !stays;
 }
 
 void note_reader(const NodeParts& node, NodeId member, const moa::Task& task) {

@@ -19,7 +19,14 @@ let model = process.env.MURMUR_CHAT_MODEL;
 test.before(async () => {
   if (model) return;
   const data = scratch({ name: 'model' });
-  const pulled = await run(['pull', required('MURMUR_TEST_MODEL'), '--name', 'smol', '--data', data]);
+  const pulled = await run([
+    'pull',
+    required('MURMUR_TEST_MODEL'),
+    '--name',
+    'smol',
+    '--data',
+    data,
+  ]);
   assert.equal(pulled.code, 0, pulled.stderr);
   model = join(data, 'models', 'smol.gguf');
 });
@@ -34,7 +41,11 @@ async function contract(node, first, tokens) {
 
 class Chat {
   constructor(t, system, fields = {}) {
-    Object.assign(this, { t, fields, messages: system ? [{ role: 'system', content: system }] : [] });
+    Object.assign(this, {
+      t,
+      fields,
+      messages: system ? [{ role: 'system', content: system }] : [],
+    });
   }
 
   async ask(node, question, fields = {}) {
@@ -61,7 +72,13 @@ test('after another chat, a pause, a restart and a move', { timeout: slow }, asy
   const data = scratch(t);
   mkdirSync(join(data, 'models'));
   symlinkSync(model, join(data, 'models', 'named.gguf'));
-  let desk = await gossipNode(t, 'desk', ['up'], ['--model', model, '--keep-chats', ...engine], data);
+  let desk = await gossipNode(
+    t,
+    'desk',
+    ['up'],
+    ['--model', model, '--keep-chats', ...engine],
+    data,
+  );
   const system = await contract(desk, 100, 800);
   const first = await contract(desk, 200, 600);
   await desk.stop();
@@ -82,7 +99,8 @@ test('after another chat, a pause, a restart and a move', { timeout: slow }, asy
   await chat.goesOn('a restart', desk);
   const token = (await run(['keys', 'token', '--data', data])).stdout.trim();
   const attic = await gossipNode(t, 'attic', ['join', token], flags);
-  const hashed = async () => (await get(attic, '/murmur/peers')).members.filter((it) => it.weights_hash);
+  const hashed = async () =>
+    (await get(attic, '/murmur/peers')).members.filter((it) => it.weights_hash);
   await eventually(async () => (await hashed()).length === 2, 'both hashes', slow);
   await pause(3000);
   await chat.goesOn('a move', attic);

@@ -70,7 +70,9 @@ const folded = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').t
 function hasWords({ turns }: Chat, wanted: string[]): boolean {
   if (wanted.length === 0) return true;
   const names = filesOf(turns).map((it) => it.name);
-  const all = folded([...names, ...turns.flatMap((it) => [it.question, it.answer.text])].join('\n'));
+  const all = folded(
+    [...names, ...turns.flatMap((it) => [it.question, it.answer.text])].join('\n'),
+  );
   return wanted.every((word) => all.includes(word));
 }
 

@@ -16,8 +16,8 @@ std::string local_date(const std::string& format, std::int64_t time_s) {
   const auto time = static_cast<std::time_t>(time_s);
   std::array<char, 100> text{};
   // NOLINTNEXTLINE(concurrency-mt-unsafe): as llama.cpp does; a race costs one reading
-  return {text.data(),
-          std::strftime(text.data(), text.size(), format.c_str(), std::localtime(&time))};
+  const std::tm* const local = std::localtime(&time);
+  return {text.data(), std::strftime(text.data(), text.size(), format.c_str(), local)};
 }
 
 }  // namespace

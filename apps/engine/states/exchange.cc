@@ -122,7 +122,7 @@ std::vector<std::uint8_t> download(const Channel& channel, double reading_s,
     if (whole == 0) { began = Clock::now(); }
     const double spent_s = to_seconds(Clock::now() - began);
     const double left_s =
-        spent_s * static_cast<double>(whole - done) / static_cast<double>(done + kPartBytes / 2);
+        spent_s * static_cast<double>(whole - done) / static_cast<double>(std::max<std::uint64_t>(done, 1));
     if (has_hung_up() || (spent_s > kTrialS && left_s > reading_s) ||
         to_seconds(Clock::now() - asked) > (whole == 0 ? 0.5 : 2) * reading_s + 0.5) {
       channel.hang_up();

@@ -1,6 +1,5 @@
 #include "slots.h"
 
-#include <mtmd.h>
 #include <murmur_checkpoints.h>
 
 #include <algorithm>

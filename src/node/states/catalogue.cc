@@ -64,12 +64,13 @@ bool Catalogue::is_worth_saving(const Summary& slot, const Summary& next) const 
   if (is_continued(slot, next) || (needs_disk && (!has_disk_ || slot.label.is_background))) {
     return false;
   }
-  const std::size_t lost =
-      slot.tokens.size() - std::max(inherited(slot, next), tokens_in_others(slot));
+  const std::size_t overwritten = slot.tokens.size() - inherited(slot, next);
+  const std::size_t lost = std::min(overwritten, slot.tokens.size() - tokens_in_others(slot));
   // The lines of a batch share their instructions, and none of them comes back.
   const bool is_one_of_many = slot.label.is_background && lost <= slot.tokens.size() / 2;
+  // Its chat would have to load an earlier state too, so loading counts against all that it spares.
   return !is_one_of_many && beats_reading(copy_s(slot.bytes, false), lost) &&
-         beats_reading(copy_s(slot.bytes, needs_disk), lost);
+         beats_reading(copy_s(slot.bytes, needs_disk), overwritten);
 }
 
 std::optional<Id> Catalogue::best_for(const Summary& request, std::size_t present) const {

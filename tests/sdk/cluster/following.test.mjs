@@ -139,7 +139,10 @@ test("a member's chat is kept only if both keep chats, and leave erases it", asy
   desk = await start(desk.data);
   const reads = [];
   for (const chat of chats) reads.push((await chat.probe(desk, 'So?', { model: 'local' })).read);
-  assert.deepEqual(reads.map((it) => it < 100), [true, true, false]);
+  assert.deepEqual(
+    reads.map((it) => it < 100),
+    [true, true, false],
+  );
   assert.equal((await run(['leave', '--node', desk.url])).code, 0);
   await eventually(() => desk.child.exitCode !== null, 'it has left');
   assert.ok(ends().length > 0 && ends().every((it) => it === 'own'));

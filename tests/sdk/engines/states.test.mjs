@@ -29,7 +29,10 @@ for (const family of Object.keys(families)) {
   test(`${family}: interleaved chats are read once, and none sees another's secret`, async (t) => {
     const model = deep(t, family);
     // Some states fit the memory, and the others go to the disk.
-    const node = await up(t, model, ['--prompt-cache-mb', family.startsWith('qwen35') ? '60' : '4']);
+    const node = await up(t, model, [
+      '--prompt-cache-mb',
+      family.startsWith('qwen35') ? '60' : '4',
+    ]);
     const uncached = await startNode(t, 'uncached', ['--model', model, ...engine]);
     const system = story(1, 600);
     const chats = [system, system, system, ''].map((it) => new Chat(it, local));
@@ -98,7 +101,12 @@ test('--keep-chats outlasts restarts, and a bad file costs only a reading', asyn
   const [chat, other] = [new Chat('', local), new Chat('', local)];
   await chat.ask(node, story(1, 900));
   await other.ask(node, story(2, 900));
-  await restart((files) => assert.deepEqual(files.map((it) => statSync(it).mode & 0o77), [0, 0]));
+  await restart((files) =>
+    assert.deepEqual(
+      files.map((it) => statSync(it).mode & 0o77),
+      [0, 0],
+    ),
+  );
   onlyNew(await chat.ask(node));
   onlyNew(await other.ask(node));
   const flip = (file) => {
@@ -204,7 +212,9 @@ test("after midnight a chat is read ahead with today's date", async (t) => {
   const turn = await chat.ask(node);
   onlyNew(turn);
   chat.messages.length -= 2;
-  assert.ok(distance(turn, await chat.probe(node, 'And then?', { cache_prompt: false })) < rounding);
+  assert.ok(
+    distance(turn, await chat.probe(node, 'And then?', { cache_prompt: false })) < rounding,
+  );
 });
 
 test('chats that share two slots at once get their own states', async (t) => {

@@ -61,7 +61,11 @@ test('imported text stays text, and a damaged file imports nothing', { skip }, a
   const bad = '<img src=x onerror="document.title=1"> [here](https://example.org) ![](/health)';
   const turn = { question: bad, answer: bad, thoughts: bad, notes: [bad] };
   const fileWith = (...turns) =>
-    JSON.stringify({ format: 'murmur-chats', version: 1, chats: turns.map((it) => ({ turns: [it] })) });
+    JSON.stringify({
+      format: 'murmur-chats',
+      version: 1,
+      chats: turns.map((it) => ({ turns: [it] })),
+    });
   const damaged = [
     ...['', 'null', '[]', '{"chats":[]}', fileWith(turn).slice(0, -9)],
     fileWith(turn, { ...turn, answer: { text: 1 } }),

@@ -65,7 +65,8 @@ export const en = {
   rerankerHint: 'A reranker also finds passages that use other words than your question.',
   readTheRest: 'Read the rest',
   whatRemains:
-    'Also deletes its files on the node. What a model has read stays until murmur forget erases it, or it expires.',
+    'Also deletes its files on the node. What a model has read stays until it expires, or ' +
+    'murmur forget erases it.',
   getReranker: 'Get it in Models',
   hideHint: 'Hide this hint',
   unsure: ' (recognition unsure)',
