@@ -20,8 +20,7 @@ bool allows_partners(const moa::Plan& plan) {
   const bool stays =
       plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty());
   return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
-         !plan.strategy.name.starts_with("minion") &&
-         !stays;
+         !plan.strategy.name.starts_with("minion") && !stays;
 }
 
 void note_reader(const NodeParts& node, NodeId member, const moa::Task& task) {

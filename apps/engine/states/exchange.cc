@@ -121,8 +121,8 @@ std::vector<std::uint8_t> download(const Channel& channel, double reading_s,
   for (auto began = asked; result.wait_for(20ms) != std::future_status::ready;) {
     if (whole == 0) { began = Clock::now(); }
     const double spent_s = to_seconds(Clock::now() - began);
-    const double left_s =
-        spent_s * static_cast<double>(whole - done) / static_cast<double>(std::max<std::uint64_t>(done, 1));
+    const double left_s = spent_s * static_cast<double>(whole - done) /
+                          static_cast<double>(std::max<std::uint64_t>(done, 1));
     if (has_hung_up() || (spent_s > kTrialS && left_s > reading_s) ||
         to_seconds(Clock::now() - asked) > (whole == 0 ? 0.5 : 2) * reading_s + 0.5) {
       channel.hang_up();

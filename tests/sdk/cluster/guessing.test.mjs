@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test as anyTest } from 'node:test';
+import { story as letters } from '../support/chats.mjs';
 import { familyModel } from '../support/families.mjs';
 import { bigModel, headFlags, lender, logged, standing } from '../support/lending.mjs';
 import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
@@ -172,3 +173,22 @@ test('a member that cannot guess says so, and withdraws its offer', async (t) =>
   await logged(attic, /cannot guess for members: the model of --guesser/, 20_000);
   await eventually(async () => !(await offers()), 'the offer is gone');
 });
+
+for (const family of ['llama', 'qwen35']) {
+  test(`a guesser of ${family} goes back to a chat without reading it again`, async (t) => {
+    const model = deep(t, family);
+    const [desk, attic] = await household(t, {
+      desk: [model, always],
+      attic: [model, always, '--guesser', model, '--ctx', '256'], // too short to answer itself
+    });
+    const chat = (seed, ...more) => ({
+      messages: [{ role: 'user', content: letters(seed, 600) }, ...more],
+    });
+    await answer(desk, chat(1));
+    await answer(desk, chat(2));
+    const next = chat(1, { role: 'assistant', content: 'So.' }, { role: 'user', content: 'Why?' });
+    const helped = await answer(desk, next);
+    await logged(attic, /guessing: has loaded the state of [6-9]\d\d tokens/, 5000);
+    assert.match(helped.help, /guessing [2-6]\d of 60/);
+  });
+}

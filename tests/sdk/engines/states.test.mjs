@@ -259,14 +259,3 @@ test('a kept state serves the very same prompt, but not another picture', async 
   assert.ok(again.read < 64, `${again.read} read`);
   assert.ok(distance(first, again) < rounding);
 });
-
-test('the guesser goes back to a chat without reading it again', async (t) => {
-  const model = deep(t, 'qwen2');
-  const node = await up(t, model, ['--guesser', model, '--engine-arg=--always-together']);
-  const words = { max_tokens: 40, grammar: 'root ::= [a-z]{40}', logprobs: true };
-  const [chat, other] = [new Chat('', words), new Chat('', words)];
-  await chat.ask(node, story(1, 600));
-  await other.ask(node, story(2, 600));
-  await chat.ask(node);
-  await logged(node, /guessing: has loaded the state of [6-9]\d\d tokens/, 5000);
-});
