@@ -333,6 +333,7 @@ void install_hooks() {
     const std::unique_lock lock(server().shop.guesser_mutex, std::try_to_lock);
     if (lock && server().shop.guesser) { server().shop.guesser->forget(); }
     if (lock) { server().shop.guesser_task = -1; }
+    return lock.owns_lock();
   });
   hooks::note_hits.set([](int task, std::size_t hits) { writing_of(task)->note_hits(hits); });
 }

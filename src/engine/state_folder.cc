@@ -63,11 +63,15 @@ Result<void> keep_chats(const std::string& folder, bool keeps) {
 
 Result<void> erase_states(const std::string& folder, Erasure erasure) {
   if (!platform::status_of(folder)) { return {}; }
+  Result<void> removed;
   for (const StateFile& it : files_in(folder)) {
     if (erasure == Erasure::OfMembers && it.path.extension() == kOwnState) { continue; }
-    if (auto removed = remove_whole(it.path); !removed) { return removed; }
+    if (const Result<void> one = remove_whole(it.path); !one) { removed = one; }
   }
-  return write_private_file(stamp_file(folder, erasure), std::to_string(std::random_device()()));
+  // It comes last, because a full disk has room for it only now.
+  const Result<void> stamped =
+      write_private_file(stamp_file(folder, erasure), std::to_string(std::random_device()()));
+  return removed ? stamped : removed;
 }
 
 std::string last_erasure(const std::string& folder, Erasure erasure) {

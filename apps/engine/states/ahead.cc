@@ -87,8 +87,7 @@ bool ReadingAhead::step(const Read& read) {
   std::uint64_t largest = 0;
   for (const Holding& it : slots_.holdings()) { largest = std::max(largest, it.summary.bytes); }
   // The chat as it is must not be lost for a guess.
-  const bool has_room =
-      slots_.store().with_catalogue([&](Catalogue& it) { return it.has_room_for_two(largest); });
+  const bool has_room = slots_.store().has_room_for_two(largest);
   const std::size_t present = slots_.present_for(whole);
   bool goes_on = has_room && present + 2 < whole.tokens.size();
   if (goes_on) {

@@ -42,7 +42,8 @@ struct Keeper {
   std::optional<Slots> slots;
   std::optional<ReadingAhead> ahead;
   server_http_context::handler_t complete;
-  std::function<void()> on_erasure = [] {};
+  std::function<bool()> on_erasure = [] { return true; };
+  std::atomic<bool> guesser_remembers = false;
   std::atomic<bool> is_stopping = false;
   std::atomic<int> gifts = 0;
 
@@ -111,6 +112,14 @@ bool open_store(llama_model* weights, llama_context* context, const common_param
   const char* const own_template = llama_model_chat_template(weights, nullptr);
   it.ahead.emplace(it.slots.emplace(std::move(setup)),
                    params.chat_template + (own_template != nullptr ? own_template : ""));
+  const auto is_lender = [](ggml_backend_dev_t device) {
+    return device != nullptr && std::string_view(ggml_backend_dev_name(device)).starts_with("RPC");
+  };
+  if (std::ranges::any_of(params.devices, is_lender)) {
+    constexpr double kUsualLink = 1e7;  // until a copy has shown its speed
+    it.slots->store().with_catalogue(
+        [](Catalogue& all) { all.speeds.slot_bytes_per_s = kUsualLink; });
+  }
   return true;
 }
 
@@ -128,14 +137,19 @@ Summary summary_of(const server_task& task, const Asked& asked) {
 
 void follow_erasures() {
   Keeper& it = keeper();
-  if (!it.slots->follow_erasures()) { return; }
-  it.ahead->clear();
-  it.on_erasure();
+  if (it.slots->follow_erasures()) {
+    it.ahead->clear();
+    it.guesser_remembers = !it.on_erasure();
+  } else if (it.guesser_remembers && it.on_erasure()) {
+    it.guesser_remembers = false;
+    it.slots->store().erase(engine::Erasure::OfMembers);  // it may have saved its text since
+  }
 }
 
 void see_task(const server_task& task) {
   Keeper& it = keeper();
   const std::shared_ptr<Asked> asked = asked_on_thread;
+  if (!it.slots && asked && asked->is_ahead) { throw std::invalid_argument("it has no store"); }
   if (!it.slots || !asked) { return; }
   follow_erasures();
   if (asked->is_ahead) {
@@ -171,7 +185,10 @@ void change_prompt(hooks::Slot slot, const server_task* task) {
 
 void read_ahead(const Summary& prompt) {
   asked_on_thread = std::make_shared<Asked>(Asked{prompt.label, prompt.used_at_s});
-  const std::function<bool()> should_stop = [] { return keeper().is_stopping.load(); };
+  const std::function<bool()> should_stop = [] {
+    const std::scoped_lock lock(keeper().mutex);
+    return keeper().is_stopping || keeper().open_requests > 0;
+  };
   const json body = {{"prompt", prompt.tokens}, {"n_predict", 0}, {"cache_prompt", true}};
   keeper().complete({{}, {}, "/completion", "", body.dump(), {}, should_stop});
   asked_on_thread = nullptr;
@@ -296,6 +313,6 @@ void adapt(server_routes& routes) {
 
 Store* store() { return keeper().slots ? &keeper().slots->store() : nullptr; }
 
-void on_erasure(std::function<void()> forget) { keeper().on_erasure = std::move(forget); }
+void on_erasure(std::function<bool()> forget) { keeper().on_erasure = std::move(forget); }
 
 }  // namespace murmur::states

@@ -22,7 +22,8 @@ void adapt(server_routes& routes);
 
 /// Returns null if llama.cpp's own cache is in use.
 [[nodiscard]] Store* store();
-/// Sets a function that drops what the guesser has read, after an erasure.
-void on_erasure(std::function<void()> forget);
+/// Sets a function that drops what the guesser has read, after an erasure. It returns false if
+/// the guesser is busy, and is then called again.
+void on_erasure(std::function<bool()> forget);
 
 }  // namespace murmur::states

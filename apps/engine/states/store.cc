@@ -1,5 +1,6 @@
 #include "store.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -24,11 +25,13 @@ bool is_erased_by(engine::Erasure erasure, const Label& label) {
 void note_speed(double& bytes_per_s, std::uint64_t bytes, Duration took) {
   constexpr std::uint64_t kBytesMin = 16U << 20U;
   if (bytes < kBytesMin) { return; }
-  bytes_per_s = (bytes_per_s + (3 * static_cast<double>(bytes) / to_seconds(took))) / 4;
+  const double now = static_cast<double>(bytes) / to_seconds(took);
+  bytes_per_s = std::min(now, (bytes_per_s + now) / 2);
 }
 
 Store::Store(std::uint64_t memory_bytes, engine::StatePlace place, const std::string& identity)
-    : place_(std::move(place)),
+    : memory_bytes_(memory_bytes),
+      place_(std::move(place)),
       catalogue_(memory_bytes, place_.quota_bytes > 0) {
   crypto::Sha256 hash;
   hash.add(identity);
@@ -57,6 +60,12 @@ StateFile Store::new_file(const Label& label) const {
   std::string name = prefix_ + to_hex(crypto::random_key().bytes().substr(0, 12));
   name += label.asker == prompt::Asker::Own ? engine::kOwnState : engine::kMembersState;
   return {folder + "/" + name, stays ? "" : place_.key};
+}
+
+bool Store::has_room_for_two(std::uint64_t bytes) const {
+  const engine::StatePlace unlimited{place_.folder, {}, {}, UINT64_MAX};
+  return 2 * bytes <= memory_bytes_ ||
+         (2 * bytes <= place_.quota_bytes && make_room_for_state(unlimited, bytes, INT64_MAX));
 }
 
 void Store::add(Summary summary, StatePtr state) {

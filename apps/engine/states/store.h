@@ -39,6 +39,8 @@ class Store {
   void erase(engine::Erasure erasure);
   /// Returns whether a state with this label could be written now.
   [[nodiscard]] bool may_write(const Label& label) const { return !new_file(label).path.empty(); }
+  /// Returns whether a state of this size would be kept beside one more.
+  [[nodiscard]] bool has_room_for_two(std::uint64_t bytes) const;
   /// Writes the states in memory, and waits for that.
   void write_all();
 
@@ -56,6 +58,7 @@ class Store {
   void drop(Id id);
   void finish_writing();
 
+  std::uint64_t memory_bytes_;
   engine::StatePlace place_;
   std::string prefix_;  // of its files' names
   std::mutex mutex_;

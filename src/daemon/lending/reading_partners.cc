@@ -173,9 +173,13 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     const std::string order = "give " + to_base64(states_place_) + " " + ticket;
     driver_.engine().query(engine::kStatesRoute, std::make_shared<const std::string>(order),
                            [self = weak_from_this(), ticket](const auto& reply) {
-                             const auto* const said = std::get_if<openai::EngineReply>(&reply);
-                             const auto it = self.lock();
-                             if (it && (!said || said->status != 200)) {
+                             // A long transfer outlasts the query, which then counts as failed.
+                             const auto* const failure = std::get_if<Failure>(&reply);
+                             const bool is_refused =
+                                 failure != nullptr
+                                     ? failure->kind != FailureKind::EngineFailed
+                                     : std::get<openai::EngineReply>(reply).status != 200;
+                             if (const auto it = self.lock(); it && is_refused) {
                                it->states_->end_call(ticket);
                              }
                            });

@@ -95,13 +95,23 @@ Catalogue::Orders Catalogue::use(Id id, const Summary& request) {
   return {.to_write = {}, .to_delete = {id}};
 }
 
+void Catalogue::delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders) {
+  std::erase_if(entries_, [&](const auto& entry) {
+    const Entry& it = entry.second;
+    const bool is_earlier =
+        &it != &state && it.is_on_disk == on_disk && it.used_at_s <= state.used_at_s &&
+        (it.tokens.size() <= state.usable(inherited(it, state)) || is_continued(it, state));
+    if (is_earlier) {
+      std::erase(orders.to_write, entry.first);
+      orders.to_delete.push_back(entry.first);
+    }
+    return is_earlier;
+  });
+}
+
 Catalogue::Orders Catalogue::add(Id id, Summary state) {
   Orders orders;
-  for (const auto& [other, it] : entries_) {
-    const bool is_contained = it.tokens.size() <= state.usable(inherited(it, state));
-    if (is_contained || is_continued(it, state)) { orders.to_delete.push_back(other); }
-  }
-  for (const Id other : orders.to_delete) { entries_.erase(other); }
+  delete_earlier_turns(state, false, orders);
   const bool fits = state.bytes <= memory_bytes_;
   entries_[id] = {std::move(state)};
   fits ? evict_down_to(memory_bytes_, orders) : evict(id, orders);
@@ -131,6 +141,7 @@ void Catalogue::evict_down_to(std::uint64_t bytes, Orders& orders) {
 
 void Catalogue::evict(Id id, Orders& orders) {
   Entry& it = entries_.at(id);
+  if (!it.label.is_background) { delete_earlier_turns(it, true, orders); }
   it.is_on_disk = has_disk_ && !it.label.is_background &&
                   beats_reading(copy_s(it.bytes, true), it.tokens.size() - tokens_in_others(it));
   if (it.is_on_disk) {

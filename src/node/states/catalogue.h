@@ -77,18 +77,14 @@ class Catalogue {
   /// slot.
   [[nodiscard]] Orders use(Id id, const Summary& request);
 
-  /// Takes a state into memory. Deletes the earlier turns of its chat, and evicts what no longer
-  /// fits, which may be this one.
+  /// Takes a state into memory, and evicts what no longer fits, which may be this one. It replaces
+  /// the earlier turns of its chat: those on the disk only when it leaves the memory.
   [[nodiscard]] Orders add(Id id, Summary state);
   void add_from_disk(Id id, Summary state) { entries_[id] = {std::move(state), true}; }
   void remove(Id id) { entries_.erase(id); }
   /// Evicts all states from memory, before the engine stops.
   [[nodiscard]] Orders evict_all();
 
-  /// Returns whether a person's state of this size would be kept beside one more.
-  [[nodiscard]] bool has_room_for_two(std::uint64_t bytes) const {
-    return has_disk_ || 2 * bytes <= memory_bytes_;
-  }
   [[nodiscard]] const std::map<Id, Entry>& entries() const { return entries_; }
   [[nodiscard]] std::uint64_t bytes_in_memory() const;
 
@@ -99,6 +95,7 @@ class Catalogue {
   [[nodiscard]] bool beats_reading(double seconds, std::size_t tokens) const;
   /// Returns how many of a state's tokens the other states can spare its chat.
   [[nodiscard]] std::size_t tokens_in_others(const Summary& state) const;
+  void delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders);
   void evict_down_to(std::uint64_t bytes, Orders& orders);
   void evict(Id id, Orders& orders);
 

@@ -110,7 +110,8 @@ TEST(Catalogue, AHouseholdReadsOnlyWhatIsNewBesideBatchesAndTheExam) {
     }
     EXPECT_TRUE(has_disk || device.written.empty());
     const auto is_persons = [](const auto& it) { return !it.second.label.is_background; };
-    EXPECT_LE(std::ranges::count_if(device.catalogue.entries(), is_persons), 5) << "one a chat";
+    EXPECT_LE(std::ranges::count_if(device.catalogue.entries(), is_persons), 10)
+        << "for each chat, one in memory and one on the disk";
   }
 }
 
@@ -138,6 +139,19 @@ TEST(Catalogue, TwoChatsTakeTurnsWithoutTheDiskIfOneFitsTheMemory) {
   EXPECT_TRUE(device.written.empty());
   device.carry_out(device.catalogue.evict_all());
   EXPECT_EQ(device.written.size(), 1U);
+}
+
+TEST(Catalogue, AChatsFileStaysUntilItsLaterTurnIsWritten) {
+  Rng rng(5);
+  Device device(kGigabyte, true);
+  std::vector<Tokens> chats{followed_by({}, 2000, rng), followed_by({}, 2000, rng)};
+  for (Tokens& chat : chats) { device.answer(chat, 50); }
+  device.carry_out(device.catalogue.evict_all());
+  for (Tokens& chat : chats) { device.answer(chat = followed_by(chat, 20, rng), 50); }
+  EXPECT_TRUE(device.catalogue.entries().contains(device.written.at(0)));
+  device.carry_out(device.catalogue.evict_all());
+  EXPECT_FALSE(device.catalogue.entries().contains(device.written.at(0)));
+  EXPECT_EQ(device.written.size(), 2U);
 }
 
 TEST(Catalogue, AnOpinionOnAChatDoesNotTakeItOver) {

@@ -159,7 +159,10 @@ test('a split model goes on after it was asked for a title', async (t) => {
   const chat = new Chat('', local);
   await chat.ask(head, story(1, 300));
   await new Chat('', local).ask(head, 'Write a title.');
-  onlyNew(await chat.ask(head));
+  const turn = await chat.probe(head, 'And then?');
+  assert.ok(turn.read < 64, `${turn.read} read`);
+  const expected = await chat.probe(head, 'And then?', { cache_prompt: false });
+  assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
 });
 
 for (const family of ['granite', 'qwen35']) {
@@ -258,4 +261,12 @@ test('a kept state serves the very same prompt, but not another picture', async 
   const again = await chat.probe(node, about('black-dot.png'));
   assert.ok(again.read < 64, `${again.read} read`);
   assert.ok(distance(first, again) < rounding);
+});
+
+test("with llama.cpp's own cache, nothing is written ahead", async (t) => {
+  const node = await up(t, deep(t, 'qwen2'), ['--ctx', '1024', '--engine-arg=--kv-unified']);
+  const chat = new Chat('', { truncation: 'auto' });
+  for (let i = 1; i <= 5; ++i) await chat.ask(node, story(i, 200));
+  await logged(node, /(stop processing[^]*){5}/);
+  assert.equal(node.log.join('').match(/processing task/g).length, 5);
 });
