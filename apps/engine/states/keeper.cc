@@ -233,7 +233,7 @@ std::shared_ptr<Asked> open_request(const server_http_req& request) {
     if (word == "shared") { asked->label.may_share = true; }
   }
   asked->label.is_background = request.headers.contains("Murmur-Background");
-  asked->is_ahead = !header_words(request, "Murmur-Ahead").empty();
+  asked->is_ahead = request.headers.contains("Murmur-Ahead");
   if (const auto words = header_words(request, "Murmur-Holders"); !words.empty()) {
     asked->holders = {
         from_base64(words[0]).value_or(""), {words.begin() + 1, words.end()}, it.is_forced};

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { open, put, skip } from '../support/browser.mjs';
 import { deskAndPi, folderOf, question, reader, shed } from '../support/document_nodes.mjs';
-import { run, scratch } from '../support/murmur.mjs';
+import { eventually, run, scratch } from '../support/murmur.mjs';
 import { chip, sources } from '../support/page_files.mjs';
 
 const changed = 'The code of the bicycle shed is 2648 now.';
@@ -90,7 +90,9 @@ test('a library without a known folder is recognised by its files', async (t) =>
 });
 
 test('once a library is local, no other device reads it', async (t) => {
-  const { murmur } = commandsFor((await deskAndPi(t)).desk);
+  const { desk } = await deskAndPi(t);
+  await eventually(async () => (await desk.health()).peers.up.includes('pi'), 'pi takes work');
+  const { murmur } = commandsFor(desk);
   const folder = folderOf(t, 'house', { 'long.txt': `${shed}\n\n`.repeat(1500) });
   const readers = async () => {
     const flags = ['--json', '--library', 'house', '--plan', 'minions', '--supervisor', 'pi'];
