@@ -137,7 +137,7 @@ StatePtr fetch(Slots& slots, const Summary& request, const Holders& holders,
                const std::function<bool()>& has_hung_up) {
   constexpr double kReadingMinS = 0.5;
   const std::size_t present = slots.present_for(request);
-  const double token_s = holders.is_forced ? 1 : slots.token_s();
+  const double token_s = slots.token_s();
   const auto reading_s = [&](std::size_t tokens) {
     return tokens < present + (3 * kBlockTokens) ? 0
                                                  : static_cast<double>(tokens - present) * token_s;

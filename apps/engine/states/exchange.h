@@ -13,7 +13,6 @@ namespace murmur::states {
 struct Holders {
   std::string place;
   std::vector<std::string> tickets;
-  bool is_forced = false;  ///< for tests: it fetches however quickly it could read
 };
 
 /// Returns a member's state for a beginning of the request's prompt, or null if none has one that

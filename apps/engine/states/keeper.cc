@@ -97,7 +97,8 @@ bool open_store(llama_model* weights, llama_context* context, const common_param
       .has_checkpoints = has_checkpoints,
       .memory_bytes = std::uint64_t{static_cast<std::uint32_t>(params.cache_ram_mib)} << 20U,
       .place = it.place,
-      .identity = {}};
+      .identity = {},
+      .is_forced = it.is_forced};
   llama_context_params& settings = setup.model.settings;
   settings.n_rs_seq = llama_n_rs_seq(context);
   settings.offload_kqv = false;  // of the context that cuts a state for a member
@@ -235,8 +236,7 @@ std::shared_ptr<Asked> open_request(const server_http_req& request) {
   asked->label.is_background = request.headers.contains("Murmur-Background");
   asked->is_ahead = request.headers.contains("Murmur-Ahead");
   if (const auto words = header_words(request, "Murmur-Holders"); !words.empty()) {
-    asked->holders = {
-        from_base64(words[0]).value_or(""), {words.begin() + 1, words.end()}, it.is_forced};
+    asked->holders = {from_base64(words[0]).value_or(""), {words.begin() + 1, words.end()}};
     asked->has_hung_up = request.should_stop;
   }
   const std::scoped_lock lock(it.mutex);

@@ -34,7 +34,11 @@ Slots::Slots(Setup setup)
     : setup_(std::move(setup)),
       store_(setup_.memory_bytes, setup_.place, setup_.identity),
       erasures_{last_erasure(setup_.place.folder, engine::Erasure::All),
-                last_erasure(setup_.place.folder, engine::Erasure::OfMembers)} {}
+                last_erasure(setup_.place.folder, engine::Erasure::OfMembers)} {
+  if (setup_.is_forced) {
+    store_.with_catalogue([](Catalogue& it) { it.speeds.token_s = 1; });
+  }
+}
 
 void Slots::change(hooks::Slot slot, const Summary& request, StatePtr fetched) {
   const std::scoped_lock lock(mutex_);
@@ -129,7 +133,7 @@ void Slots::clear(hooks::Slot slot) const {
 }
 
 void Slots::see(const std::vector<hooks::Slot>& slots) {
-  note_pace(slots);
+  if (!setup_.is_forced) { note_pace(slots); }
   const std::scoped_lock lock(mutex_);
   for (const hooks::Slot& slot : slots) {
     const Content& it = contents_[slot.sequence];

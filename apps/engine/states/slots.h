@@ -36,6 +36,7 @@ class Slots {
     std::uint64_t memory_bytes = 0;
     engine::StatePlace place;
     std::string identity;
+    bool is_forced = false;  ///< for tests: every copy counts as quicker than reading
   };
   explicit Slots(Setup setup);
 
