@@ -60,15 +60,10 @@ Summary Slots::refresh(hooks::Slot slot) {
   Summary& it = content.summary;
   it.tokens = tokens_of(slot.prompt->tokens);
   it.bytes = it.tokens.empty() ? 0 : llama_state_seq_get_size(model().context, slot.sequence);
-  if (setup_.has_checkpoints) { it.checkpoints.emplace(); }
-  for (const common_prompt_checkpoint& checkpoint : slot.prompt->checkpoints) {
-    if (it.checkpoints) {
-      it.checkpoints->push_back(static_cast<std::size_t>(checkpoint.n_tokens));
-    }
-  }
+  if (!setup_.has_checkpoints) { return it; }
   // Beyond the usual few, checkpoints stay only while the state takes a third of the memory.
   std::vector<std::int64_t> kept;
-  if (it.checkpoints) { kept.assign(it.checkpoints->begin(), it.checkpoints->end()); }
+  for (const auto& checkpoint : slot.prompt->checkpoints) { kept.push_back(checkpoint.n_tokens); }
   const std::size_t each = kept.empty() ? 0 : slot.prompt->checkpoints.back().size();
   while (kept.size() > engine::kCheckpoints &&
          it.bytes + (kept.size() * each) > setup_.memory_bytes / 3) {
@@ -76,7 +71,7 @@ Summary Slots::refresh(hooks::Slot slot) {
         checkpoints::surplus(kept, slot.prompt->likely_changes, engine::kCheckpoints, 0);
     kept.erase(kept.begin() + static_cast<std::ptrdiff_t>(surplus.value_or(0)));
   }
-  if (it.checkpoints) { it.checkpoints->assign(kept.begin(), kept.end()); }
+  it.checkpoints.emplace(kept.begin(), kept.end());
   it.bytes += kept.size() * each;
   return it;
 }
