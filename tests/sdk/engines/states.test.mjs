@@ -236,6 +236,7 @@ test('chats that share two slots at once get their own states', async (t) => {
     }
   };
   await Promise.all(chats.map(talk));
+  for (const chat of chats) onlyNew(await chat.ask(node)); // no chat's state was lost
   for (const turn of turns) {
     const expected = await turn.before.probe(node, turn.question, { cache_prompt: false });
     assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
