@@ -193,3 +193,18 @@ function(murmur_module name)
     murmur_test_timeout(120 ${name})
   endif()
 endfunction()
+
+# murmur_embed(NAME FILE SPACE::CONSTANT) gives the library murmur_NAME the bytes of a file, as a
+# std::string_view in the namespace murmur::SPACE.
+function(murmur_embed name file constant)
+  set(script ${PROJECT_SOURCE_DIR}/cmake/embed_weights.cmake)
+  set(data ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+  string(REGEX MATCH "(.*)::(.*)" constant ${constant})
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${CMAKE_MATCH_2}.cc)
+  add_custom_command(OUTPUT ${source} DEPENDS ${data} ${script}
+    COMMAND ${CMAKE_COMMAND} -DWEIGHTS=${data} -DSPACE=${CMAKE_MATCH_1} -DNAME=${CMAKE_MATCH_2}
+      -DOUT=${source} -P ${script}
+    COMMENT "Embedding ${file}" VERBATIM)
+  target_sources(murmur_${name} PRIVATE ${source})
+  set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()

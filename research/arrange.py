@@ -4,9 +4,10 @@
     research/arrange.py FOLDER --out arrangements.jsonl
     research/arrange.py FOLDER --out split.jsonl --split smollm2-1.7b
 
-FOLDER has the files of MODELS below, as NAME.gguf. The emulated devices start with no model, and
-download from a mirror of that folder. --split instead times one model on one, two and three equal
-devices. Run it as root. The same command resumes.
+FOLDER has the files of MODELS below as NAME.gguf, in the quants that `murmur pull` gives.
+In each round, the emulated devices start with no model, and copy from a mirror of that folder.
+--split instead times one model on one, two and three equal devices.
+Run it as root. The same command resumes.
 """
 
 import argparse
@@ -32,7 +33,6 @@ from testbed.waiting import LabError
 MODELS = {
     "smollm2-360m": "HuggingFaceTB/SmolLM2-360M-Instruct-GGUF/smollm2-360m-instruct-q8_0.gguf",
     "smollm2-1.7b": "HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF/smollm2-1.7b-instruct-q4_k_m.gguf",
-    "smollm3-3b": "ggml-org/SmolLM3-3B-GGUF/SmolLM3-Q4_K_M.gguf",
     "granite-2b": "ibm-granite/granite-3.3-2b-instruct-GGUF/granite-3.3-2b-instruct-Q4_K_M.gguf",
     "granite-8b": "ibm-granite/granite-3.3-8b-instruct-GGUF/granite-3.3-8b-instruct-Q4_K_M.gguf",
 }
@@ -45,7 +45,7 @@ LINK = Link(5, mbit_per_s=1000)
 ARRANGEMENTS = "/murmur/arrangements"
 PAGE_TOKENS = 600
 PATIENCE_S = 1800
-HEADS = ["household", "model", "the others", "s for a page: predicted / measured", "tokens/s"]
+HEADS = ["household", "model", "the others", "reading: predicted / measured", "writing"]
 
 
 def write_mirror(models: pathlib.Path, mirror: pathlib.Path) -> None:
@@ -118,8 +118,9 @@ def wait_for_hashes(host: Host) -> None:
 
 
 def measure_household(name: str, setup: Setup, mirror: pathlib.Path, out: pathlib.Path) -> None:
-    shapes = HOUSEHOLDS[name]
-    os.environ |= {"HF_ENDPOINT": "http://127.0.0.1:8000", "MURMUR_CATALOGUE": "smollm,granite"}
+    """`name` is that of the household, with "#" and the round."""
+    shapes = HOUSEHOLDS[name.partition("#")[0]]
+    os.environ |= {"HF_ENDPOINT": "http://127.0.0.1:8000", "MURMUR_CATALOGUE": "smollm2,granite"}
     cluster = HostCluster(setup.murmur, setup.logs)
     with devices(setup, [it[0] for it in shapes]) as lab:
         for count, (host, (_, memory, lends)) in enumerate(zip(lab.hosts, shapes, strict=True), 1):
@@ -166,16 +167,24 @@ def measure_split(setup: Setup, rounds: int) -> Json:
         return {"plans": plans, "rounds": speeds}
 
 
-def household_row(record: Json) -> list[str]:
+def ratios(record: Json) -> tuple[float, float]:
+    """Returns predicted over measured speed, for reading and for writing."""
     plan = record["plan"]
-    roles = [", ".join(it["roles"]).replace("_", " ") or "-" for it in plan["parts"][1:]]
-    return [
-        record["trial"].partition("/")[0],
-        plan["model"] + " (recommended)" * plan["recommended"],
-        "; ".join(roles),
-        f"{plan['page_s']:.0f} / {PAGE_TOKENS / record['reads']:.0f}",
-        f"{plan['tokens_per_s']:.1f} / {record['writes']:.1f}",
-    ]
+    return PAGE_TOKENS / plan["page_s"] / record["reads"], plan["tokens_per_s"] / record["writes"]
+
+
+def household_rows(records: list[Json]) -> list[list[str]]:
+    """Returns a row for each offer, with its rounds, and a last one for all."""
+    offers: dict[tuple[str, str], list[Json]] = {}
+    for it in records:
+        offers.setdefault((it["trial"].partition("#")[0], it["plan"]["model"]), []).append(it)
+    rows = []
+    for (household, model), rounds in [*offers.items(), (("all", ""), records)]:
+        parts = rounds[0]["plan"]["parts"][1:] if model else []
+        roles = "; ".join(", ".join(it["roles"]).replace("_", " ") or "-" for it in parts)
+        figures = [figure(it, digits=2) for it in zip(*map(ratios, rounds), strict=True)]
+        rows.append([household, model, roles, *figures])
+    return rows
 
 
 def split_rows(record: Json) -> list[list[str]]:
@@ -192,11 +201,12 @@ def main() -> None:
     parser.add_argument("folder", type=pathlib.Path)
     parser.add_argument("--out", type=pathlib.Path, required=True)
     parser.add_argument("--split", choices=MODELS)
-    parser.add_argument("--rounds", type=int, default=3, help="of --split")
+    parser.add_argument("--rounds", type=int, default=3)
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
     model, mirror = args.folder.resolve() / f"{args.split}.gguf", args.folder / "mirror"
-    for name in [args.split] if args.split else HOUSEHOLDS:
+    households = [f"{it}#{number + 1}" for number in range(args.rounds) for it in HOUSEHOLDS]
+    for name in [args.split] if args.split else households:
         if name in finished_in(args.out):
             continue
         with tempfile.TemporaryDirectory() as logs:
@@ -211,7 +221,7 @@ def main() -> None:
         rows = [row for it in records if "rounds" in it for row in split_rows(it)]
         print_table(["plan", "reads, against one device", "writes"], rows)
     else:
-        print_table(HEADS, [household_row(it) for it in records if "plan" in it])
+        print_table(HEADS, household_rows([it for it in records if "plan" in it]))
 
 
 if __name__ == "__main__":

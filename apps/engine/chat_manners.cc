@@ -402,9 +402,13 @@ void install_template_hooks() {
   hooks::list_abilities.set(list_abilities);
 }
 
-int print_abilities(const char* path) {
+int print_abilities(const char* path, bool checks_tensors) {
   llama_model_params params = llama_model_default_params();
-  params.vocab_only = true;
+  params.vocab_only = !checks_tensors;
+  params.no_alloc = checks_tensors;
+  params.load_mode = LLAMA_LOAD_MODE_NONE;
+  std::array<ggml_backend_dev_t, 1> no_gpu{};
+  params.devices = no_gpu.data();
   const llama_model_ptr model(llama_model_load_from_file(path, params));
   if (!model) { return 1; }
   try {

@@ -42,6 +42,7 @@ struct ChatManners {
 
 /// Prints the lines "tools" and "thinking" if they apply to a model, whose weights it does not
 /// load. Returns the exit code.
-int print_abilities(const char* path);
+/// With `checks_tensors`, it fails unless the whole model would load. It reads no weights.
+int print_abilities(const char* path, bool checks_tensors);
 
 }  // namespace murmur

@@ -41,6 +41,7 @@ constexpr const char* kHelp =
     "       murmur engine --lend-worker [FLAGS]: the confined worker of a node that lends\n"
     "       murmur engine --measure-speed [--threads N]: prints the bytes of weights a second\n"
     "       murmur engine --abilities FILE: prints whether a model takes tools, and thinks\n"
+    "       murmur engine --check FILE: does the same, and fails unless the model would load\n"
     "       murmur engine --architectures: prints those that are tested, and their limits\n"
     "       murmur engine --quantise FROM TO QUANT: rounds a GGUF file, for murmur pull\n\n"
     "While other programs keep cores busy, it uses fewer threads than --threads N.\n"
@@ -129,7 +130,9 @@ int run_engine(int argc, char** argv) {
     return measure_gpu(rank.value_or(0), has_details);
   }
   if (first == "--measure-speed") { return measure_speed(argc - 3, argv + 3, has_details); }
-  if (first == "--abilities" && argc == 4) { return print_abilities(argv[3]); }
+  if ((first == "--abilities" || first == "--check") && argc == 4) {
+    return print_abilities(argv[3], first == "--check");
+  }
   if (first == "--architectures") { return print_architectures(); }
   if (first == "--quantise") { return quantise(argc - 3, argv + 3); }
   if constexpr (platform::kCanConfine) {

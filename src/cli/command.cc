@@ -5,8 +5,13 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.h"
 #include "cli/options/options.h"
+#include "daemon/settings/data_folder.h"
+#include "models/catalogue.h"
 #include "platform/desktop.h"
+#include "platform/file.h"
+#include "platform/files.h"
 #include "platform/process.h"
 #include "platform/terminal.h"
 
@@ -111,6 +116,18 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 11> kOtherNa
      {"kill", "stop"},
      {"quit", "stop"}}};
 
+/// A faulty file must not keep a service from starting, so it only brings a warning.
+void read_owners_catalogue() {
+  const Result<std::string> folder = daemon::default_data_folder();
+  const std::string path = folder ? *folder + "/catalogue.toml" : "";
+  if (!platform::status_of(path)) { return; }
+  const auto text = read_file(path, 1U << 20U);
+  auto all = text ? models::read_catalogue(*text) : Error{"it cannot be read, or is over 1 MB"};
+  if (all) { return models::set_catalogue(*std::move(all)); }
+  std::cerr << "murmur: " << path << ": " << printable(all.error().message)
+            << "; until that is mended, only the built-in catalogue counts\n";
+}
+
 int unknown(const std::string& name, std::span<const Command> commands) {
   for (const auto& [other, ours] : kOtherNames) {
     if (name == other) {
@@ -152,7 +169,9 @@ int run(const CommandLine& line, std::span<const Command> commands, const BuildI
   const CommandLine rest(line.begin() + 1, line.end());
   if (name == "help" && !rest.empty()) { return run({rest.front(), "--help"}, commands, build); }
   for (const Command& command : commands) {
-    if (name == command.name) { return written(command.run(rest)); }
+    if (name != command.name) { continue; }
+    read_owners_catalogue();
+    return written(command.run(rest));
   }
   if (name == "version" || name == "--version" || name == "-v") {
     return written(version_command(rest, build));

@@ -9,18 +9,8 @@
 
 namespace murmur::engine {
 
-/// The statements of a model's maker. Lists are codes with a space between them. A new code needs
-/// words in web/src/words/models.ts.
-struct Claims {
-  std::string_view good_at;
-  std::string_view languages;        ///< ISO 639-1; those that the maker names
-  std::uint32_t language_count = 0;  ///< with those that the maker only counts
-};
-
 struct Family {
-  /// As GGUF files name it, or with "moe" after it. Empty: other families have the same one.
-  std::string_view architecture;
-  Claims claims;
+  std::string_view architecture;  ///< as GGUF files name it, or with "moe" after it
   /// The maker's sampling, as a JSON object of llama.cpp's fields; empty: none is known.
   std::string_view sampling = {};
   std::string_view thinking_sampling = {};  ///< empty: the same
@@ -28,49 +18,29 @@ struct Family {
   std::uint64_t thinks_unasked_from = 0;
 };
 
-namespace families {
-
-inline constexpr std::string_view kQwenLanguages = "en zh fr es pt de it ru ja ko vi th ar";
 inline constexpr std::string_view kGemmaSampling = R"({"temperature":1,"top_p":0.95,"top_k":64})";
 
-inline constexpr Family kQwen25{"qwen2", {"instructions json", kQwenLanguages, 29}};
-inline constexpr Family kQwen3{
-    .architecture = "qwen3",
-    .claims = {"reasoning tools translation", kQwenLanguages, 119},
-    .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20})",
-    .thinking_sampling = R"({"temperature":0.6,"top_p":0.95,"top_k":20})"};
-inline constexpr Family kQwen35{
-    .architecture = "qwen35",
-    .claims = {"reasoning code tools", kQwenLanguages, 201},
-    .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
-    .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"answer_penalty":1.5})",
-    .thinks_unasked_from = 3'000'000'000};
-inline constexpr Family kLfm25{"lfm2",
-                               {"tools extraction documents", "en ar zh fr de ja ko es", 8},
-                               R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"};
-inline constexpr Family kGemma3{"gemma3", {"questions summaries", "en", 1}, kGemmaSampling};
-inline constexpr Family kGemma4{.architecture = "gemma4",
-                                .claims = {"reasoning code tools", "en", 35},
-                                .sampling = kGemmaSampling,
-                                .thinks_unasked_from = UINT64_MAX};
-inline constexpr Family kLlama32{"", {"chat summaries documents", "en de fr it pt hi es th", 8}};
-inline constexpr Family kSmolLm2{"", {"rewriting summaries", "en", 1}};
-inline constexpr Family kSmolLm3{"smollm3",
-                                 {"reasoning tools documents", "en fr es de it pt", 6},
-                                 R"({"temperature":0.6,"top_p":0.95})"};
-inline constexpr Family kGranite33{
-    "", {"reasoning tools documents", "en de es fr ja pt ar cs it ko nl zh", 12}};
-
-inline constexpr std::array kAll{kQwen25, kQwen3,   kQwen35,  kLfm25,  kGemma3,
-                                 kGemma4, kLlama32, kSmolLm2, kSmolLm3};
-
-}  // namespace families
+inline constexpr auto kFamilies = std::to_array<Family>({
+    {"gemma3", kGemmaSampling},
+    {.architecture = "gemma4", .sampling = kGemmaSampling, .thinks_unasked_from = UINT64_MAX},
+    {"k2-horizon", R"({"temperature":1,"top_p":0.95})"},
+    {"lfm2", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"},
+    {"lfm3", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.1})"},
+    {.architecture = "qwen3",
+     .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20})",
+     .thinking_sampling = R"({"temperature":0.6,"top_p":0.95,"top_k":20})"},
+    {.architecture = "qwen35",
+     .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
+     .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"answer_penalty":1.5})",
+     .thinks_unasked_from = 3'000'000'000},
+    {"smollm3", R"({"temperature":0.6,"top_p":0.95})"},
+});
 
 /// Returns a family without facts if the architecture does not tell one.
 [[nodiscard]] constexpr Family family_of(std::string_view architecture) {
   if (architecture.ends_with("moe")) { architecture.remove_suffix(3); }
-  for (const Family& family : families::kAll) {
-    if (!architecture.empty() && family.architecture == architecture) { return family; }
+  for (const Family& family : kFamilies) {
+    if (family.architecture == architecture) { return family; }
   }
   return {};
 }
@@ -96,8 +66,11 @@ struct Architecture {
 inline constexpr auto kArchitectures = std::to_array<Architecture>({
     {"gemma3"},
     {.name = "gemma4", .has_mtp = true},
+    {.name = "gemma4moe", .has_experts = true},  // its files say "gemma4"
     {"granite"},
+    {"k2-horizon"},
     {.name = "lfm2", .is_recurrent = true},
+    {.name = "lfm3", .is_recurrent = true},
     {"llama"},
     {"olmo2"},
     {"qwen2"},
@@ -113,9 +86,11 @@ inline constexpr auto kArchitectures = std::to_array<Architecture>({
 });
 
 /// Returns one without a name if it is not in the table.
-[[nodiscard]] constexpr Architecture architecture_of(std::string_view name) {
+[[nodiscard]] constexpr Architecture architecture_of(std::string_view name, bool has_experts) {
   for (const Architecture& it : kArchitectures) {
-    if (it.name == name) { return it; }
+    const bool is_named = it.name == name || (it.has_experts && it.name.starts_with(name) &&
+                                              it.name.substr(name.size()) == "moe");
+    if (is_named && it.has_experts == has_experts) { return it; }
   }
   return {};
 }

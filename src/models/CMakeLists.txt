@@ -1,3 +1,4 @@
 murmur_module(models MOSTLY_WAITS
-  DEPENDS base json platform split crypto net engine gguf
-  LIBRARIES Boost::headers Boost::json CURL::libcurl OpenSSL::SSL)
+  DEPENDS base json platform split arranging crypto net engine gguf
+  LIBRARIES Boost::headers Boost::json CURL::libcurl OpenSSL::SSL tomlplusplus::tomlplusplus)
+murmur_embed(models catalogue.toml models::kBuiltInCatalogue)

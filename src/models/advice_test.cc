@@ -54,11 +54,25 @@ TEST(Catalogue, EveryModelHasATestedArchitectureAndIsKnownByItsName) {
 }
 
 TEST(Catalogue, AFileNeedsNoSizeInItsNameIfItsFamilyHasOnlyOne) {
-  EXPECT_EQ(guesser_for("SmolLM3-Q4_K_M.gguf"), "smollm2-360m-instruct");
-  EXPECT_EQ(guesser_for("Qwen3.5-4B-UD-Q4_K_XL"), "qwen3.5-0.8b");
+  EXPECT_EQ(planned_name("SmolLM3-Q4_K_M"), "smollm3-3b");
+  EXPECT_EQ(planned_name("Qwen3.5-4B-UD-Q4_K_XL"), "qwen3.5-4b");
+  EXPECT_EQ(planned_name("gemma-4-26B_q4_0-it"), "gemma-4-26b-it");
   for (const char* other : {"Qwen3.5-Q4_K_M", "gemma-4-E4B-it-Q4_0", "SmolLM3-9B", "Q8_0", ""}) {
     EXPECT_EQ(known_like(other), nullptr) << other;
   }
+}
+
+TEST(Judged, GoesByTheNameThenTheDimensionsAndThenTheSize) {
+  KnownModel twin = *find_known("granite-3.3-8b");
+  twin.name = "granite3.3-latest";
+  EXPECT_EQ(judged(twin).quality, rank_of("granite-3.3-8b"));
+  EXPECT_EQ(judged(twin).guesser, "granite-3.3-2b");
+  twin.name = "Qwen3-4B-Q6_K";
+  EXPECT_EQ(judged(twin).quality, rank_of("qwen3-4b"));
+  const KnownModel stranger = judged(figures_by_size("stranger", 27'000'000'000));
+  EXPECT_GT(stranger.quality, rank_of("qwen3-14b"));
+  EXPECT_LT(stranger.quality, rank_of("qwen3.8-27b"));
+  EXPECT_TRUE(has_language(stranger.claims, "pl"));
 }
 
 }  // namespace

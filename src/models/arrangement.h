@@ -8,20 +8,30 @@
 #include <vector>
 
 #include "models/catalogue.h"
+#include "node/arranging/arrangement.h"
 #include "node/split/placement.h"
 
 // The planner: which model a household should run, and what each device does for it. Pure.
 
 namespace murmur::models {
 
+using arranging::Arrangement;
+using arranging::Excess;
+using arranging::Part;
+
+inline constexpr double kWordsPerToken = 0.75;
 /// About the speed at which people read: 4 words a second.
 inline constexpr double kReadingTokensPerS = 5;
+/// A model of kLargeParameters gains less over a smaller one, so its download must write this fast.
+inline constexpr double kLargeTokensPerS = 8;
+inline constexpr std::uint64_t kLargeParameters = 6'000'000'000;
 /// A page is then read in half a minute.
 inline constexpr double kPromptTokensPerS = 20;
-/// This takes a quarter of an hour at 60 Mbit/s.
+/// The most that a device downloads before its first answer, or without asking. This takes a
+/// quarter of an hour at 60 Mbit/s.
 inline constexpr std::uint64_t kFirstDownloadBytesMax = 7'000'000'000;
 
-/// A device as the planner sees it. Models have their names in the catalogue, if they are in it.
+/// A device as the planner sees it. Models have their planned_name().
 struct Housemate {
   split::Device device;            ///< its bytes are those in place of its present model
   std::uint64_t memory_bytes = 0;  ///< all that it has; 0: not known
@@ -35,79 +45,77 @@ struct Housemate {
   bool has_guesser = false;
   std::vector<std::string> stored = {};
   bool refuses_guesses = false;  ///< as a writer on its processor, at temperature 0
+  /// The figures of the models that its owner has brought. No other device gets their files.
+  std::vector<KnownModel> own_models = {};
+  std::vector<std::string> newer_models = {};  ///< those of its catalogue with KnownModel::is_newer
+  std::vector<std::string> unwanted = {};      ///< files that it must not download
+  std::uint64_t download_max = UINT64_MAX;     ///< for a recommendation
 
   [[nodiscard]] bool has(std::string_view file) const;
+  [[nodiscard]] bool can_have(const KnownModel& wanted) const;
 };
 
-/// What one device does in an arrangement.
-struct Part {
-  std::string device;
-  /// Of "write", "guess", "read", "lend", "search" and "take_over".
-  std::vector<std::string> roles = {};
-  std::string model = {};               ///< empty: none
-  std::string guesser = {};             ///< a draft model beside that
-  std::vector<std::string> files = {};  ///< those that it must get
-  std::uint32_t layers = 0;             ///< of a split model
-  std::uint64_t lent_bytes = 0;
-  std::string while_asleep = {};  ///< the model that answers without it; empty: none
-  std::string command = {};       ///< for its owner; the planner leaves it empty
-
-  friend bool operator==(const Part&, const Part&) = default;
-};
-
-struct Arrangement {
-  std::string model;
-  std::vector<Part> parts = {};  ///< the writer's is first
-  double tokens_per_s = 0;
-  double page_s = 0;                 ///< until the first word after split::kPageTokens
-  double ten_pages_s = 0;            ///< 0: an earlier release has planned it
-  std::uint64_t download_bytes = 0;  ///< of the files that no member has
-  /// It leaves each owner half of the memory, has no download over kFirstDownloadBytesMax, and
-  /// needs no new lender. Owners who lend have asked for a large model, so a split may be larger.
-  bool is_modest = true;
-  bool is_recommended = false;
-
-  [[nodiscard]] bool is_split() const { return parts.size() > 1 && parts[1].lent_bytes > 0; }
-  /// Returns the time for a page and a usual answer.
-  [[nodiscard]] double seconds() const { return page_s + (200 / tokens_per_s); }
-  friend bool operator==(const Arrangement&, const Arrangement&) = default;
-};
-
+/// `languages` are codes with spaces between them.
 class Planner {
  public:
-  /// Members without speeds get no work.
+  /// `models` can be downloaded. Members without speeds get no work.
   Planner(std::vector<Housemate> members, std::span<const KnownModel> models);
 
-  /// Returns the best modest one that reads and writes fast enough, or else the fastest. Any model
-  /// that has the language comes before those that lack it.
-  [[nodiscard]] std::optional<Arrangement> recommend(std::string_view language) const;
+  /// Returns the arrangement with the greatest Merit.
+  [[nodiscard]] std::optional<Arrangement> recommend(std::string_view languages) const;
+  /// Says why the next better model is not recommended; empty if there is none.
+  [[nodiscard]] Sentence why_not_better(std::string_view languages) const;
   /// Returns at most three, from quick to best, with the recommended one. Each is clearly faster
   /// than those that are better.
-  [[nodiscard]] std::vector<Arrangement> offer(std::string_view language) const;
+  [[nodiscard]] std::vector<Arrangement> offer(std::string_view languages) const;
   /// Returns the best way to run this model; without a name, the best model that can run at all.
   [[nodiscard]] std::optional<Arrangement> with(std::string_view model,
-                                                std::string_view language) const;
+                                                std::string_view languages) const;
+  /// Returns a number that is greater for a better model; 0 for one that it cannot judge.
+  [[nodiscard]] std::size_t rank(std::string_view model) const;
 
  private:
+  /// The policy. Arrangements are compared by these fields, in this order.
+  struct Merit {
+    bool knows_languages = false;
+    bool keeps_limits = false;  ///< see Excess
+    bool keeps_up = false;      ///< it reads and writes fast enough
+    std::size_t rank = 0;       ///< counts only if the two above hold
+    double answers_per_s = 0;
+
+    auto operator<=>(const Merit&) const = default;
+  };
+
+  [[nodiscard]] Merit merit_of(const Arrangement& plan, std::string_view languages) const;
+  [[nodiscard]] bool writes_fast_enough(const Arrangement& plan) const;
+  [[nodiscard]] std::optional<Arrangement> best_way(const KnownModel& model) const;
   [[nodiscard]] const KnownModel* known(std::string_view name) const;
-  [[nodiscard]] std::uint32_t quality(std::string_view name) const;
+  [[nodiscard]] const Housemate& writer_of(const Arrangement& plan) const;
   [[nodiscard]] const std::optional<split::Placement>& alone(const Housemate& member,
                                                              const KnownModel& model) const;
-  [[nodiscard]] bool holds(const Housemate& member, const KnownModel& model, bool is_modest,
+  /// Returns the limit that a member exceeds with these models; nothing if it cannot have them.
+  [[nodiscard]] std::optional<Excess> excess_of(const Housemate& member, const KnownModel& model,
+                                                const KnownModel* guesser = nullptr) const;
+  [[nodiscard]] bool holds(const Housemate& member, const KnownModel& model, bool keeps_limits,
                            const KnownModel* guesser = nullptr) const;
   [[nodiscard]] std::optional<Arrangement> whole(const KnownModel& model, const Housemate& writer,
-                                                 const Housemate* guesser, bool is_modest) const;
+                                                 const Housemate* guesser) const;
   void add_readers(Arrangement& plan, const Housemate& writer, const Housemate* guesser) const;
   [[nodiscard]] std::optional<Arrangement> lent(const KnownModel& model, const Housemate& writer,
-                                                bool is_modest) const;
+                                                bool takes_new_lenders) const;
   [[nodiscard]] std::uint64_t held_bytes(const Housemate& member) const;
+  /// Returns the best model for a member alone that is no better than the plan's; empty: none.
+  [[nodiscard]] std::string lesser_model(const Housemate& member, const Arrangement& plan,
+                                         std::string_view languages,
+                                         std::uint64_t download_max) const;
   [[nodiscard]] std::string spare_model(const Housemate& member, const Arrangement& plan,
-                                        std::string_view language) const;
-  [[nodiscard]] Arrangement completed(Arrangement plan, std::string_view language) const;
+                                        std::string_view languages) const;
+  void add_first_model(Arrangement& plan, std::string_view languages) const;
+  [[nodiscard]] Arrangement completed(Arrangement plan, std::string_view languages) const;
   void list_files(const Housemate& member, Part& part) const;
 
-  std::vector<Housemate> members_;  // by name
-  std::vector<KnownModel> models_;
+  std::vector<Housemate> members_;                      // by name
+  std::vector<KnownModel> models_;                      // the best one last
   std::vector<std::optional<split::Placement>> alone_;  // by member, and within that by model
   std::vector<Arrangement> ways_;  // the best for each model that can run, the best model first
 };

@@ -15,9 +15,23 @@ constexpr std::uint64_t kGB = 1'000'000'000;
 /// A Linux device that multiplies `speed` GB of weights a second, with 1 GB in use.
 Housemate housemate(std::string name, std::uint64_t free_gb, double speed) {
   const split::Speeds speeds{{split::kUsualType, speed * 1e9}};
-  return {.device = {std::move(name), free_gb * kGB, speeds, 0.005},
-          .memory_bytes = (free_gb + 1) * kGB,
-          .lendable_bytes = (free_gb * kGB) - (kGB / 2)};
+  Housemate it{.device = {std::move(name), free_gb * kGB, speeds, 0.005},
+               .memory_bytes = (free_gb + 1) * kGB,
+               .lendable_bytes = (free_gb * kGB) - (kGB / 2)};
+  for (const KnownModel& model : catalogue()) { it.newer_models.push_back(model.name); }
+  return it;
+}
+
+Housemate with_card(Housemate it, std::uint64_t gb, double speed) {
+  it.device.card = {.bytes = (gb - 1) * kGB, .speeds = {{split::kUsualType, speed * 1e9}}};
+  return it;
+}
+
+Housemate mac(std::uint64_t gb, double speed) {
+  Housemate it = with_card(housemate("mac", gb - 5, speed / 3), 3 * gb / 4, speed);
+  it.device.card->shares_memory = true;
+  it.memory_bytes = gb * kGB;
+  return it;
 }
 
 Arrangement recommended_for(const std::vector<Housemate>& all, std::string_view language = "en") {
@@ -35,15 +49,97 @@ std::string roles_with(const std::vector<Housemate>& all, std::string_view model
 }
 
 bool keeps_floors(const Arrangement& it) {
-  return it.is_modest && it.tokens_per_s >= kReadingTokensPerS && it.page_s <= 30;
+  return it.excess == Excess::None && it.tokens_per_s >= kLargeTokensPerS && it.page_s <= 30;
 }
 
 TEST(Planner, TakesTheBestModelThatKeepsTheFloorsAndHalfOfTheMemory) {
-  EXPECT_EQ(recommended_for({housemate("a", 31, 60)}).model, "qwen3.5-9b");
+  EXPECT_EQ(recommended_for({housemate("a", 23, 60)}).model, "qwen3.5-9b");
   EXPECT_EQ(recommended_for({housemate("a", 9, 60)}).model, "qwen3.5-4b");
-  Housemate slow_reader = housemate("a", 31, 60);
+  Housemate slow_reader = housemate("a", 23, 60);
   slow_reader.device.speeds[split::kPrefill + split::kUsualType] = 70e9;
   EXPECT_EQ(recommended_for({slow_reader}).model, "qwen3.5-4b");
+}
+
+TEST(Planner, EachHouseholdGetsAModelOfItsClassAndLearnsWhyNoBetterOne) {
+  const Housemate laptop = housemate("laptop", 15, 30);
+  const Housemate pi = housemate("pi", 7, 10);
+  const Housemate card = with_card(housemate("pc", 31, 40), 24, 800);
+  struct Row {
+    std::vector<Housemate> members;
+    std::string model;
+    std::string reason;
+  };
+  for (const Row& row :
+       std::vector<Row>{{{laptop}, "qwen3.5-4b", "but would write only"},
+                        {{pi}, "gemma-4-e2b-it", "but would write only"},
+                        {{with_card(housemate("pc", 15, 20), 12, 300)},
+                         "gemma-4-26b-it",
+                         "half of the memory of pc"},
+                        {{card}, "qwen3.8-27b", ""},
+                        {{mac(32, 160)}, "qwen3.5-9b", "half of the memory of mac"},
+                        {{mac(64, 320)}, "qwen3.8-27b", ""},
+                        {{laptop, pi}, "qwen3.5-4b", "but would write only"},
+                        {{card, pi}, "qwen3.8-27b", ""}}) {
+    const Planner planner(row.members, catalogue());
+    const Sentence reason = planner.why_not_better("en");
+    EXPECT_EQ(recommended_for(row.members).model, row.model);
+    EXPECT_TRUE(row.reason.empty() ? reason.empty() : reason.find(row.reason) != std::string::npos)
+        << row.model << ": " << reason;
+  }
+  EXPECT_EQ(recommended_for({card, pi}).parts[1].model, "gemma-4-e2b-it");
+}
+
+TEST(Planner, ALargeModelFollowsASmallerFirstOneAndIsNotDownloadedUnasked) {
+  Housemate pc = with_card(housemate("pc", 31, 40), 24, 800);
+  const Arrangement plan = recommended_for({pc});
+  EXPECT_EQ(plan.first_model, "qwen3.5-9b");
+  EXPECT_EQ(plan.download_bytes - plan.first_download_bytes,
+            find_known("qwen3.8-27b")->download_bytes());
+  pc.stored = {"qwen3-4b"};
+  EXPECT_EQ(recommended_for({pc}).first_model, "qwen3-4b");
+  pc.model = "qwen3-4b";
+  EXPECT_EQ(recommended_for({pc}).first_model, "");
+  pc.download_max = kFirstDownloadBytesMax;
+  EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-9b");
+  EXPECT_NE(Planner({pc}, catalogue()).why_not_better("en").find("unasked"), std::string::npos);
+}
+
+TEST(Planner, NeverPrefersASplitToAFasterWholeModel) {
+  std::vector all{with_card(housemate("pc", 63, 40), 24, 800), housemate("pi", 7, 10)};
+  all[0].lend_limit = 30 * kGB;
+  for (const std::uint64_t download_max : {kFirstDownloadBytesMax, UINT64_MAX}) {
+    for (Housemate& it : all) { it.download_max = download_max; }
+    for (const Arrangement& offer : Planner(all, catalogue()).offer("en")) {
+      EXPECT_EQ(offer.parts[0].device, "pc") << offer.model;
+    }
+  }
+}
+
+TEST(Planner, AnOwnersModelCountsAndStaysOnItsDevice) {
+  std::vector all{housemate("desk", 127, 300), housemate("lap", 127, 300)};
+  all[0].model = "stranger-70b";
+  all[0].own_models = {figures_by_size("stranger-70b", 70'000'000'000)};
+  const Arrangement plan = recommended_for(all);
+  EXPECT_EQ(plan.model, "stranger-70b");
+  EXPECT_EQ(plan.parts[0].device, "desk");
+  EXPECT_NE(plan.parts[1].model, plan.model);
+  all[0].own_models.clear();
+  EXPECT_NE(Planner(all, catalogue()).why_not_better("en").find("cannot be compared"),
+            std::string::npos);
+}
+
+TEST(Planner, GivesAMemberOnlyWhatItsCatalogueHasAndItsOwnerWants) {
+  Housemate pc = with_card(housemate("pc", 63, 40), 32, 800);
+  pc.newer_models.clear();
+  EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-35b-a3b");
+  pc.unwanted = {"qwen3.5-35b-a3b"};
+  EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-9b");
+}
+
+TEST(Planner, KnowsEveryLanguageOfTheHousehold) {
+  const Housemate pi = housemate("pi", 7, 10);
+  EXPECT_EQ(recommended_for({pi}, "de en").model, "qwen3.5-2b");
+  EXPECT_NE(Planner({pi}, catalogue()).why_not_better("de en").find("language"), std::string::npos);
 }
 
 TEST(Planner, TakesTheFastestInTheLanguageIfAllAreSlow) {
@@ -57,7 +153,7 @@ TEST(Planner, CountsTheCardAndTheProjector) {
   EXPECT_LT(rank_of(recommended_for({pc}).model), rank_of("qwen3.5-4b"));
   pc.device.card = {.bytes = 11 * kGB, .speeds = {{split::kUsualType, 300e9}}};
   EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-9b");
-  EXPECT_LT(rank_of(recommended_for({housemate("a", 3, 60)}).model), rank_of("qwen3.5-2b"));
+  EXPECT_LT(rank_of(recommended_for({housemate("a", 3, 60)}, "de").model), rank_of("qwen3.5-2b"));
 }
 
 TEST(Planner, CountsNoGuessesForAWriterThatTakesNone) {
@@ -89,16 +185,17 @@ TEST(Planner, AnEarlierReleaseKeepsItsModelAndStillHelps) {
             "desk granite-3.3-8b write; old granite-3.3-2b guess take_over");
 }
 
-TEST(Planner, ThreeDevicesWithSevenGigabytesAreOfferedExpertsButMustAgreeToLend) {
+TEST(Planner, ThreeDevicesWithSevenGigabytesAreOfferedASplitButMustAgreeToLend) {
   for (const double speed : {5, 10, 20, 40}) {
     const Planner planner(
         {housemate("a", 7, speed), housemate("b", 7, speed), housemate("c", 7, speed)},
         catalogue());
     const std::vector<Arrangement> offers = planner.offer("de");
-    const auto experts = std::ranges::find(offers, "qwen3-30b-a3b", &Arrangement::model);
-    ASSERT_NE(experts, offers.end()) << speed;
-    EXPECT_TRUE(experts->is_split() && !experts->is_recommended);
-    EXPECT_EQ(experts->parts[1].while_asleep, "");
+    const auto split = std::ranges::find_if(offers, &Arrangement::is_split);
+    ASSERT_NE(split, offers.end()) << speed;
+    EXPECT_EQ(split->excess, Excess::Lender);
+    EXPECT_FALSE(split->is_recommended);
+    EXPECT_EQ(split->parts[1].while_asleep, "");
   }
 }
 
@@ -132,7 +229,9 @@ void expect_within_limits(const Arrangement& plan, const Housemate& member) {
   for (const std::string& file : part.files) { disk += find_known(file)->download_bytes(); }
   EXPECT_LE(disk, member.disk_bytes);
   EXPECT_LE(part.lent_bytes, member.lendable_bytes);
-  if (member.lend_limit > 0 || plan.is_modest) { EXPECT_LE(part.lent_bytes, member.lend_limit); }
+  if (member.lend_limit > 0 || plan.excess == Excess::None) {
+    EXPECT_LE(part.lent_bytes, member.lend_limit);
+  }
   EXPECT_TRUE(!member.keeps_model || (part.model == member.model && part.files.empty()));
   if (member.keeps_model || (plan.is_split() && &part == plan.parts.data())) { return; }
   std::uint64_t memory = part.lent_bytes;
@@ -147,7 +246,7 @@ TEST(Planner, KeepsLimitsGainsByEachDeviceAndIgnoresTheirOrder) {
   for (int household = 0; household < 40; ++household) {
     SCOPED_TRACE(household);
     std::vector<Housemate> all;
-    Arrangement before{.is_modest = false};
+    Arrangement before{.excess = Excess::Lender};
     for (const char* name : {"c", "a", "d", "b"}) {
       all.push_back(random_housemate(rng, name));
       const std::vector<Arrangement> offers = Planner(all, catalogue()).offer("en");
@@ -158,9 +257,9 @@ TEST(Planner, KeepsLimitsGainsByEachDeviceAndIgnoresTheirOrder) {
         ASSERT_EQ(plan.parts.size(), all.size());
         for (const Housemate& member : all) { expect_within_limits(plan, member); }
         if (!plan.is_recommended) { continue; }
-        EXPECT_GE(plan.is_modest, before.is_modest);
-        EXPECT_TRUE(!keeps_floors(before) ||
-                    (keeps_floors(plan) && rank_of(plan.model) >= rank_of(before.model)));
+        EXPECT_GE(plan.excess == Excess::None, before.excess == Excess::None);
+        EXPECT_TRUE(!keeps_floors(before) || (plan.tokens_per_s >= kReadingTokensPerS &&
+                                              rank_of(plan.model) >= rank_of(before.model)));
         before = plan;
       }
     }

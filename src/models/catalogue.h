@@ -2,24 +2,24 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/result.h"
 #include "engine/families.h"
 
 namespace murmur::models {
 
-/// The figures from which a model's shape is estimated before its file is here (advice.h).
+/// The figures from which a model's shape is estimated (advice.h).
 struct Dimensions {
-  std::string_view architecture;  ///< one of engine::kArchitectures
-  std::uint32_t layers = 0;
+  std::string architecture;
+  std::uint32_t layers = 0;  ///< 0: none of these figures is known
   std::uint32_t width = 0;
   std::uint32_t vocabulary = 0;
-  /// For one token of the context, in all layers; see split::ModelPart.
-  struct {
-    std::uint64_t bytes = 0;
-    std::uint64_t attention = 0;
-  } cache = {};
+  // For one token of the context, in all layers; see split::ModelPart.
+  std::uint64_t cache_bytes = 0;
+  std::uint64_t attention = 0;
   /// The file has an output layer beside the table of tokens. Otherwise the table serves as both.
   bool has_own_output = false;
   double read_share = 1;           ///< of a layer's weights, by one token; less with experts
@@ -27,26 +27,40 @@ struct Dimensions {
   std::uint64_t state_bytes = 0;   ///< of all recurrent layers
 };
 
-using engine::Claims;
+/// The statements of a model's maker. Lists are codes with a space between them.
+struct Claims {
+  std::string good_at;
+  std::string languages;             ///< ISO 639-1; those that the maker names. Empty: not known
+  std::uint32_t language_count = 0;  ///< with those that the maker only counts
+};
 
-/// An instruct model with a short name.
+/// An instruct model: one of the catalogue, or without a `repo` one that an owner has brought.
 struct KnownModel {
-  std::string_view name;
-  std::string_view repo;  ///< on the hub
-  std::string_view quant;
+  std::string name;
+  std::string repo = {};  ///< on the hub
+  std::string quant = "Q4_K_M";
   std::uint64_t file_bytes = 0;  ///< approximate
   std::uint32_t quality = 0;     ///< only an order: a model with a higher one answers better
+  std::uint64_t parameters = 0;
   Dimensions dimensions = {};
   Claims claims = {};
   std::uint64_t projector_bytes = 0;  ///< 0: it cannot see
-  std::string_view weights = {};      ///< the maker's repository, if Murmur can convert it
-  std::uint64_t hub_bytes = 0;        ///< of its download, by the hub's word; 0: not known
+  std::string weights = {};           ///< the maker's repository, if Murmur can convert it
+  std::string guesser = {};           ///< the small model that guesses well for it
+  /// Releases that do not report their catalogue lack it, and drop an order that names its file.
+  bool is_newer = true;
+  std::uint64_t hub_bytes = 0;  ///< of its download, by the hub's word; 0: not known
 
   [[nodiscard]] std::uint64_t download_bytes() const {
     return hub_bytes > 0 ? hub_bytes : file_bytes + projector_bytes;
   }
 };
 
+/// Returns the built-in models with those of an owner's TOML text, small ones first. The error
+/// names the line. docs/dev/catalogue.md has the format.
+[[nodiscard]] Result<std::vector<KnownModel>> read_catalogue(std::string_view owners);
+/// Makes catalogue() return these models. Requires that nothing has used it yet.
+void set_catalogue(std::vector<KnownModel> models);
 /// Returns the models, small ones first.
 [[nodiscard]] std::span<const KnownModel> catalogue();
 /// Returns those that may be recommended: all, unless the variable MURMUR_CATALOGUE has the
@@ -64,12 +78,11 @@ inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds the chat model for a name or file in any quant. The name may lack the size, if the family
 /// has only one. Returns null if there is none.
 [[nodiscard]] const KnownModel* known_like(std::string_view model);
+/// Returns the name by which arrangements know a model or file: that of known_like(), or its own.
+[[nodiscard]] std::string planned_name(std::string_view model);
 /// Returns the quality of known_like(), or 0.
 [[nodiscard]] std::uint32_t rank_of(std::string_view model);
 /// Returns the architecture of known_like(), or one without a name.
 [[nodiscard]] engine::Architecture architecture_for(std::string_view model);
-/// Returns the name of the small model that guesses well for the model or file with this name;
-/// empty: none is known.
-[[nodiscard]] std::string_view guesser_for(std::string_view model);
 
 }  // namespace murmur::models

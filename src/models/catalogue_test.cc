@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "models/advice.h"
 #include "models/names.h"
 
 namespace murmur::models {
@@ -46,6 +47,51 @@ TEST(Catalogue, KeepsTheNamesThatAReleaseListed) {
         "smollm2-1.7b-instruct", "qwen2.5-1.5b-instruct", "qwen3-1.7b", "llama-3.2-3b-instruct",
         "qwen2.5-3b-instruct", "qwen3-4b"}) {
     EXPECT_NE(find_known(name), nullptr) << name;
+  }
+}
+
+TEST(Catalogue, OnlyTheModelsOfRelease50c2586aMayBeNamedToEveryMember) {
+  EXPECT_EQ(std::ranges::count(catalogue(), false, &KnownModel::is_newer), 23);
+}
+
+KnownModel owners(const std::string& text, const std::string& name) {
+  const auto all = read_catalogue(text);
+  EXPECT_TRUE(all) << all.error().message;
+  return all ? *std::ranges::find(*all, name, &KnownModel::name) : KnownModel();
+}
+
+TEST(OwnersCatalogue, AModelNeedsOnlyItsRepositoryAndSize) {
+  const KnownModel it = owners("[model.Mine]\nrepo = 'me/mine'\nmegabytes = 4_700", "mine");
+  EXPECT_TRUE(it.is_newer);
+  EXPECT_GT(it.quality, rank_of("qwen3.5-4b"));
+  EXPECT_LT(it.quality, rank_of("qwen3.5-9b"));
+  const auto memory = split::whole_bytes(estimate_shape(it), 4096);
+  EXPECT_NEAR(static_cast<double>(memory), 5.4e9, 0.4e9);
+}
+
+TEST(OwnersCatalogue, ChangesOnlyTheKeysThatItNames) {
+  const KnownModel it = owners("[model.\"qwen3-4b\"]\nrepo = 'mirror/qwen'", "qwen3-4b");
+  EXPECT_EQ(it.repo, "mirror/qwen");
+  EXPECT_EQ(it.quality, rank_of("qwen3-4b"));
+  EXPECT_EQ(it.dimensions.cache_bytes, find_known("qwen3-4b")->dimensions.cache_bytes);
+  EXPECT_FALSE(it.is_newer);
+}
+
+TEST(OwnersCatalogue, AFaultIsNamedWithItsLine) {
+  const std::string head = "[model.a]\nrepo = 'me/a'\nmegabytes = 9\n";
+  for (const auto& [text, fault] : std::vector<std::pair<std::string, std::string>>{
+           {head + "qualty = 3", "line 4: there is no key qualty"},
+           {head + "layers = 9999", "line 4: layers must be a whole number from 1 to 512"},
+           {head + "family = 'none'", "line 4: family must be one of"},
+           {head + "guesser = 'none'", "the guesser of a is not in the catalogue"},
+           {head + "repo = 'x'", "line 4: "},
+           {"[model.a]\nrepo = '../a'", "line 2: repo must be"},
+           {"[model.qwen9.5-4b]\nmegabytes = 1", "line 1: a name with a dot needs quotes"},
+           {"[model.a]\nrepo = 'me/a'", "a needs repo and megabytes"},
+           {"[models.a]", "line 1: a table must be"}}) {
+    const auto all = read_catalogue(text);
+    ASSERT_FALSE(all) << text;
+    EXPECT_TRUE(all.error().message.starts_with(fault)) << all.error().message;
   }
 }
 

@@ -140,6 +140,17 @@ std::string model_name(std::string_view text) {
   return name.empty() ? "model" : name;
 }
 
+bool is_repo(std::string_view text) {
+  constexpr std::size_t kPartBytesMax = 96;
+  const std::size_t slash = text.find('/');
+  if (slash == text.npos) { return false; }
+  const auto is_part = [](std::string_view part) {
+    return is_model_name("x" + std::string(part)) && part.size() <= kPartBytesMax &&
+           !part.empty() && part != "." && part.find("..") == part.npos;
+  };
+  return is_part(text.substr(0, slash)) && is_part(text.substr(slash + 1));
+}
+
 namespace {
 
 Result<Reference> file_reference(std::string_view text) {
@@ -151,18 +162,6 @@ Result<Reference> file_reference(std::string_view text) {
     return Error{"\"" + address + "\": is not a *.gguf file"};
   }
   return Reference(FileReference{*url});
-}
-
-/// Accepts "OWNER/NAME", each with 1 to 96 of the characters that the hub allows.
-bool is_repo(std::string_view text) {
-  constexpr std::size_t kPartBytesMax = 96;
-  const std::size_t slash = text.find('/');
-  if (slash == text.npos) { return false; }
-  const auto is_part = [](std::string_view part) {
-    return is_model_name("x" + std::string(part)) && part.size() <= kPartBytesMax &&
-           !part.empty() && part != "." && part.find("..") == part.npos;
-  };
-  return is_part(text.substr(0, slash)) && is_part(text.substr(slash + 1));
 }
 
 /// Converts the URL of a repository's page on the hub, from a browser or for other programs, into

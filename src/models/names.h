@@ -47,6 +47,9 @@ inline constexpr std::uint32_t kSplitFilesMax = 999;
 /// Returns the closest valid name.
 [[nodiscard]] std::string model_name(std::string_view text);
 
+/// Accepts "OWNER/NAME", each with 1 to 96 of the characters that the hub allows.
+[[nodiscard]] bool is_repo(std::string_view text);
+
 /// A model in a repository of the hub.
 struct HubReference {
   std::string repo;   ///< "OWNER/NAME"

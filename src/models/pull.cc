@@ -10,6 +10,7 @@
 #include "base/say.h"
 #include "engine/gguf_check.h"
 #include "models/convert/conversion.h"
+#include "models/elsewhere.h"
 #include "models/file_probe.h"
 #include "models/file_pull.h"
 #include "models/members/member_pull.h"
@@ -69,6 +70,8 @@ class Pull {
   [[nodiscard]] std::optional<Result<Pulled>> copy_without_hub(std::vector<PullPlan> copies);
   [[nodiscard]] std::optional<Result<Pulled>> copy(std::vector<PullPlan> copies);
   [[nodiscard]] Result<Pulled> carry_out(PullPlan plan);
+  /// Registers the plan's model if its owner has the very file already, here or in another program.
+  void adopt_own_files(const PullPlan& plan);
 
   [[nodiscard]] Result<PullPlan> plan(const HubReference& wanted, const Listing& listed);
   [[nodiscard]] Result<Listing> listing(const std::string& repo);
@@ -253,12 +256,42 @@ std::optional<Result<Pulled>> Pull::copy(std::vector<PullPlan> copies) {
   return std::nullopt;
 }
 
+void Pull::adopt_own_files(const PullPlan& plan) {
+  const std::optional<StoredModel> stored = store_.find(plan.manifest.name);
+  if (plan.manifest.source().empty() || (stored && stored->manifest)) { return; }
+  std::vector<std::string> paths;
+  for (const StoredModel& it : store_.models()) {
+    if (!it.manifest) { paths.push_back(it.path); }
+  }
+  for (const FoundModel& it : stored ? std::vector<FoundModel>() : find_elsewhere(store_)) {
+    paths.insert(paths.end(), {it.path, it.projector});
+  }
+  Manifest adopted = plan.manifest;
+  for (const PlannedFile& file : plan.files) {
+    paths.insert(paths.begin(), store_.path_of(file.name));
+    const auto same = std::ranges::find_if(paths, [&](const std::string& path) {
+      std::error_code missing;
+      return file.is_identified() &&
+             has_hash(std::filesystem::canonical(path, missing).string(), *file.bytes, file.sha256);
+    });
+    const bool is_model = file.name != engine::projector_file(adopted.name);
+    if (same != paths.end() && store_.link_as(file.name, *same)) {
+      adopted.files.push_back({file.name, *file.bytes, file.sha256});
+      callbacks_.say("using " + *same + ", which is the same file");
+    } else if (is_model) {
+      return;
+    }
+  }
+  (void)store_.keep(adopted);  // the pull reports a folder that cannot be written
+}
+
 Result<Pulled> Pull::carry_out(PullPlan plan) {
   const std::string name = plan.manifest.name;
   if (!is_model_name(name)) { return Error{"--name: a model cannot be called \"" + name + "\""}; }
   const auto lock = store_.lock(name);
   if (!lock) { return lock.error(); }
   if (!*lock) { return Error{say("pulled_elsewhere", name)}; }
+  adopt_own_files(plan);
   if (auto other = conflict(store_, plan)) { return *std::move(other); }
   if (is_there(store_, plan)) { return Pulled{*store_.find(name)->manifest, true}; }
   progress_ = {.files = plan.files.size(), .whole = plan.bytes(), .converts = plan.converts()};

@@ -230,10 +230,15 @@ Result<void> Store::keep(const Manifest& manifest) {
 
 void Store::link(const std::string& path) {
   const std::string file = fs::path(path).filename().string();
-  if (file != stem_of(file) + ".gguf" || find(file) || !make_private_folders(folder_)) { return; }
+  if (file == stem_of(file) + ".gguf" && !find(file)) { link_as(file, path); }
+}
+
+bool Store::link_as(const std::string& file, const std::string& path) {
+  if (!make_private_folders(folder_)) { return false; }
   std::error_code ignored;
-  if (fs::is_symlink(path_of(file), ignored)) { fs::remove(path_of(file), ignored); }  // it dangles
+  if (!fs::exists(path_of(file), ignored)) { fs::remove(path_of(file), ignored); }
   fs::create_symlink(fs::absolute(path, ignored), path_of(file), ignored);
+  return fs::equivalent(path, path_of(file), ignored);
 }
 
 Result<std::uint64_t> Store::remove(const std::string& name) {
@@ -262,6 +267,7 @@ Result<std::uint64_t> Store::free_bytes() const {
 std::optional<Error> room_for(const Store& store, std::uint64_t bytes) {
   const auto room = store.free_bytes();
   if (!room) { return room.error(); }
+  bytes += store.reserve_bytes();
   if (bytes <= *room) { return std::nullopt; }
   const auto megabytes = [](std::uint64_t count) {
     constexpr std::uint64_t kMegabyte = 1'000'000;

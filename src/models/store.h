@@ -61,13 +61,20 @@ struct UnfinishedModel {
   std::uint64_t bytes = 0;  ///< stored so far
 };
 
+/// The disk space that arrangements leave for jobs, chats and the system.
+inline constexpr std::uint64_t kDiskReserveBytes = 500'000'000;
+
 /// The models folder: a file NAME.gguf for each model, or NAME-00001-of-00003.gguf and so on;
 /// mmproj-NAME.gguf if it sees; NAME.json if it was pulled; FILE.part and FILE.part.json during a
 /// pull; locks; and `hub` (supply.h). Errors are one line that names the path.
 class Store {
  public:
-  explicit Store(std::string folder) : folder_(std::move(folder)) {}
+  /// Downloads leave `reserve_bytes` of the disk free.
+  explicit Store(std::string folder, std::uint64_t reserve_bytes = 0)
+      : folder_(std::move(folder)),
+        reserve_bytes_(reserve_bytes) {}
 
+  [[nodiscard]] std::uint64_t reserve_bytes() const { return reserve_bytes_; }
   [[nodiscard]] const std::string& folder() const { return folder_; }
   [[nodiscard]] std::string path_of(std::string_view file) const;
 
@@ -85,6 +92,8 @@ class Store {
   /// Lists a model file that lies elsewhere, by a symbolic link. Does nothing if the name is taken,
   /// if the model has several files, or if the folder can't be written: the path still works.
   void link(const std::string& path);
+  /// Makes the link `file`, in place of one that dangles. Returns whether it leads to `path`.
+  bool link_as(const std::string& file, const std::string& path);
   /// Deletes everything of a model, including an incomplete pull. Returns the number of deleted
   /// bytes. Of a linked model, deletes only the link. Requires its lock.
   [[nodiscard]] Result<std::uint64_t> remove(const std::string& name);
@@ -95,6 +104,7 @@ class Store {
   [[nodiscard]] std::optional<Manifest> manifest_of(const std::string& name) const;
 
   std::string folder_;
+  std::uint64_t reserve_bytes_;
 };
 
 /// Returns an error if `bytes` more do not fit; nothing if they do.

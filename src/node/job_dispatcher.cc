@@ -166,9 +166,11 @@ std::optional<JobOwner> JobDispatcher::generated(Instant now, JobId job,
   if (found == jobs_.end() || !found->second.wanted) { return std::nullopt; }
   Job& running = found->second;
   if (delta.tokens > 0) {
-    if (running.first_token_at) {
-      speeds_ = speeds(now);
-      wrote_at_ = now;
+    speeds_ = speeds(now);
+    wrote_at_ = now;
+    if (!running.first_token_at) {
+      speeds_.begin();
+    } else if (!spare_.contains(job)) {  // a spare one may stall, and then be cancelled
       speeds_.wrote(delta.tokens, now - running.last_token_at);
     }
     running.first_token_at = running.first_token_at.value_or(now);
@@ -198,8 +200,8 @@ void JobDispatcher::record_speeds(const Ended& job) {
   // The wait may also have been for a state, from the disk or from a member.
   const bool tells_pace = !was_read_ahead && end.read_with.empty() && cached <= 8 * work;
   speeds_.record(tells_pace ? static_cast<std::uint32_t>(work) : 0,
-                 end.timings.ttft - end.timings.queue_wait, end.usage.completion_tokens,
-                 end.timings.decode_time);
+                 end.timings.ttft - end.timings.queue_wait,
+                 end.guessed_by.empty() ? end.usage.completion_tokens : 0, end.timings.decode_time);
 }
 
 JobDispatcher::Ended JobDispatcher::account(Instant now, const Job& job) {

@@ -66,6 +66,7 @@ class NodeCore {
   /// Returns whether it works for a user or a member, also in the background. The exam is no work.
   [[nodiscard]] bool has_work() const { return has_work_; }
   [[nodiscard]] bool on_battery() const { return on_battery_; }
+  [[nodiscard]] queueing::TokenSpeeds speeds(Instant now) const { return dispatcher_.speeds(now); }
   [[nodiscard]] const queueing::JobQueue& queue() const { return dispatcher_.queue(); }
   // The queue does not know the jobs of batches.
   [[nodiscard]] std::size_t background_waiting() const { return dispatcher_.background_waiting(); }

@@ -1,9 +1,11 @@
 // The engines of two releases work on one answer, whichever of them writes it.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { familyModel } from '../sdk/support/families.mjs';
+import { Hub } from '../sdk/support/hub.mjs';
 import { bigModel, headFlags, standing } from '../sdk/support/lending.mjs';
-import { ask, binary, eventually, instead, memberNode } from '../sdk/support/murmur.mjs';
+import { ask, binary, eventually, instead, memberNode, run } from '../sdk/support/murmur.mjs';
 import { onLoopback } from '../sdk/support/opening.mjs';
 import { programOf } from './releases.mjs';
 
@@ -73,3 +75,46 @@ for (const [who, programs] of roles) {
     assertAlike(await answer(desk, text, more), await answer(whole, text, more), 0.1);
   });
 }
+
+test('50c2586a follows orders, also one with a model that it does not know', async (t) => {
+  const bytes = readFileSync(familyModel(t, 'llama'));
+  const [small, older, newer] = ['smollm2-360m-instruct', 'qwen2.5-0.5b-instruct', 'minicpm5-2b'];
+  const hub = await Hub.start(t, {
+    'HuggingFaceTB/SmolLM2-360M-Instruct-GGUF': { [`${small}-q8_0.gguf`]: bytes },
+    'Qwen/Qwen2.5-0.5B-Instruct-GGUF': { [`${older}-q4_k_m.gguf`]: bytes },
+    'openbmb/MiniCPM5-2B-GGUF': { [`${newer}-q4_k_m.gguf`]: bytes },
+  });
+  Object.assign(process.env, { HF_ENDPOINT: hub.url, NO_PROXY: '*', no_proxy: '*' });
+  const start = (name, program, verb, catalogue, model) => {
+    process.env.MURMUR_CATALOGUE = catalogue;
+    const flags = [...onLoopback, '--threads', '1', '--model', model];
+    return memberNode(t, name, verb, flags, { under: instead(program) });
+  };
+  const get = async (node, path) => (await fetch(node.url + path)).json();
+  const runs = (node, model) =>
+    eventually(async () => (await get(node, '/health')).model?.startsWith(model), model, 120_000);
+  const attic = await start('attic', programOf('50c2586a-engine'), ['up'], small, 'auto');
+  await runs(attic, small);
+  const desk = await start(
+    'desk',
+    binary,
+    ['join', attic.token],
+    'smollm2-360m,qwen2.5-0.5b,minicpm5',
+    'auto',
+  );
+  await runs(desk, small);
+
+  assert.equal((await run(['arrange', '--url', desk.url, older])).code, 0);
+  await runs(attic, older);
+  assert.equal((await run(['arrange', '--url', desk.url, newer])).code, 0);
+  await runs(desk, newer);
+  assert.equal((await get(attic, '/murmur/arrangements')).chosen.model, newer);
+
+  assert.equal((await run(['arrange', '--url', desk.url, 'cancel'])).code, 0);
+  const { progress } = await get(attic, '/murmur/arrangements');
+  assert.deepEqual(
+    progress.map((it) => it.device),
+    ['desk'],
+  );
+  await runs(attic, older);
+});

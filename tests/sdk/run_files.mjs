@@ -26,7 +26,7 @@ const filesAtOnce = Math.min(2 * availableParallelism(), 12);
 const fileTimeoutMs = 1_200_000;
 
 // The slowest files start first, so that none of them runs alone at the end.
-const isSlow = (file) => /^(arrange|catalogue|models|split|page|namespaces)\b/.test(basename(file));
+const isSlow = (file) => /^(arrange|catalogue|elsewhere|models|split|page|namespaces)\b/.test(basename(file));
 
 // This one pulls a model from the real hub. It is the only file on the machine's own network.
 const usesTheInternet = (file) => basename(file) === 'reranker.test.mjs';
@@ -72,7 +72,7 @@ function signalAll(child, signal) {
 
 /** Runs the words with `home`, and with their output in the file `report`. Resolves at the end. */
 async function runToEnd([program, ...args], home, report) {
-  const env = { ...process.env, HOME: home };
+  const env = { ...process.env, HOME: home, OLLAMA_MODELS: join(home, '.ollama') };
   for (const kind of ['DATA', 'CONFIG', 'CACHE', 'STATE']) delete env[`XDG_${kind}_HOME`];
   const output = openSync(report, 'w');
   const child = spawn(program, args, { env, detached: true, stdio: ['ignore', output, output] });

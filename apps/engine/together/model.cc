@@ -48,8 +48,7 @@ double Pace::layer_s() {
 bool can_be_shared(const llama_model* weights) {
   const std::string architecture = metadata(weights, "general.architecture");
   const std::string experts = metadata(weights, architecture + ".expert_count");
-  const engine::Architecture known = engine::architecture_of(architecture);
-  return !known.name.empty() && (known.has_experts || experts.empty() || experts == "0");
+  return !engine::architecture_of(architecture, !experts.empty() && experts != "0").name.empty();
 }
 
 std::string Model::signature() const {

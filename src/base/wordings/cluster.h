@@ -25,12 +25,8 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
      "{role} Its model checks at most three guesses a step, and none while it is split."},
     {"adds_experts", "{role} Its model has experts, so guesses gain little."},
     {"adds_standby", "It steps in when {node} is away."},
-    {"could_copy", "With the model of {node}, which fits, it would take about {percent}% of a "
-                   "batch, and help to read long texts."},
     {"could_copy_unmeasured", "With the model of {node}, which fits, it would share batches, "
                               "vote, and help to read long texts."},
-    {"could_copy_instead",
-     "{advice} But it would no longer guess."},
     {"could_arrange",
      "These devices could answer better or sooner, with {model}. See murmur arrange, or "
      "Arrange on the page."},
@@ -43,13 +39,23 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
      "what does"},
     {"arrange_stopped",
      "its owner has stopped the download"},
-    {"could_guess",
-     "With a small model beside its own, it would guess ahead, so that answers come faster. "
-     "Run murmur pull {model} there, and start it again."},
+    {"arrange_removed", "its owner has removed the file"},
+    {"arrange_unlisted", "this device's catalogue does not have that model"},
+    {"arrange_held", "it downloads nothing until the owner of {node} has typed the command"},
+    {"arrange_given_up", "{cause}; after {tries} tries, it waits for murmur arrange"},
+    {"better_language", "{model} is better, but its maker does not name your language."},
+    {"better_lender", "{model} is better, but a device would have to lend its memory."},
+    {"better_memory", "{model} is better, but would take over half of the memory of {node}."},
+    {"better_download", "{model} is better, but its {size} are too much to download unasked. "
+                        "murmur arrange offers it."},
+    {"better_writing", "{model} is better, but would write only {words} words a second."},
+    {"better_reading", "{model} is better, but would take {seconds} s to read a page."},
+    {"better_room", "{model} is better, but no device that can get it has {memory} of memory and "
+                    "{disk} of disk for it."},
+    {"better_unknown", "{model} may be better: it cannot be compared, since {node} does not tell "
+                       "its size."},
     {"could_upgrade", "Its engine is older than that of {node}, so the two cannot read together "
                       "or lend each other memory. Install the same version of Murmur on both."},
-    {"could_lend", "The model of {node} is too big for it, but it can lend its memory for a "
-                   "larger one."},
 
     // Pulling and loading models
     {"copy_no_member", "{node} is not reachable from a running node of this data folder"},

@@ -15,7 +15,8 @@ namespace {
 
 struct ArrangeOptions {
   NodeFlags node;
-  std::string language = user_language();
+  // English is also what a device without a locale says, so it leaves the choice to the household.
+  std::string language = user_language() == "en" ? "" : user_language();
   std::string choice;  // empty: only look
   bool json = false;
 
@@ -28,8 +29,9 @@ Result<ArrangeOptions, Stop> parse_arrange(const CommandLine& line) {
       {"arrange",
        "Shows up to three ways to use your devices, from quick to best. With a choice, the\n"
        "devices that have left their model to the cluster get their files and change over.\n"
-       "For the others it prints a command. The same command resumes after a failure.",
-       "[FLAGS] [quick|recommended|best|MODEL]", "murmur arrange\nmurmur arrange best"});
+       "For the others it prints a command. The same command resumes after a failure,\n"
+       "and cancel ends a change that is under way.",
+       "[FLAGS] [quick|recommended|best|cancel|MODEL]", "murmur arrange\nmurmur arrange best"});
   add_node_flags(options, arrange.node);
   options.add({"--language", "CODE", "The language in which you ask, such as de"},
               text_into(arrange.language));
@@ -60,9 +62,13 @@ bool is_offer_called(const daemon::ArrangementsView& view, const models::Arrange
 
 std::string arrangements_text(const daemon::ArrangementsView& view) {
   std::string text = "now: " + (view.present ? daemon::arrangement_text(*view.present)
-                                             : "no model that murmur pull lists\n");
-  for (const daemon::PartProgress& it : view.progress) {
-    if (it.step != "done") { text += "  " + daemon::progress_text(it) + "\n"; }
+                                             : "no model whose size is known\n");
+  for (const daemon::Progress& it : view.progress) {
+    if (it.step != arranging::Step::Done) { text += "  " + daemon::progress_text(it) + "\n"; }
+  }
+  if (std::ranges::any_of(view.progress,
+                          [](auto& it) { return it.step != arranging::Step::Done; })) {
+    text += "  murmur arrange cancel ends this change\n";
   }
   for (const models::Arrangement& offer : view.offers) {
     std::string names;
@@ -70,7 +76,9 @@ std::string arrangements_text(const daemon::ArrangementsView& view) {
       if (is_offer_called(view, offer, word)) { names += (names.empty() ? "" : ", ") + word; }
     }
     text += "\n" + (names.empty() ? "between" : names) + ": " + daemon::arrangement_text(offer);
+    if (offer.is_recommended && !view.reason.empty()) { text += printable(view.reason) + "\n"; }
   }
+  if (!view.own_models.empty()) { text += "\n" + daemon::own_models_text(view.own_models, false); }
   return text +
          (view.offers.empty()
               ? "\nNo model fits these devices; free some memory or disk, or try another hub.\n"
@@ -79,22 +87,25 @@ std::string arrangements_text(const daemon::ArrangementsView& view) {
 
 /// Prints each device's steps until none can go on by itself. Returns the exit code.
 int follow_arrangement(const ArrangeOptions& arrange, daemon::ArrangementsView view) {
+  using enum arranging::Step;
   Output output(platform::kOutput);
   if (view.chosen) { output.write(daemon::arrangement_text(*view.chosen) + "\n"); }
   for (std::map<std::string, std::string> shown;;) {
-    std::map<std::string, std::size_t> steps;
-    for (const daemon::PartProgress& it : view.progress) {
+    std::map<arranging::Step, std::size_t> steps;
+    for (const daemon::Progress& it : view.progress) {
       const std::string line = daemon::progress_text(it);
       if (std::exchange(shown[it.device], line) != line) { output.write(line + "\n"); }
       ++steps[it.step];
     }
-    if (steps["done"] == view.progress.size()) { return kDone; }
-    if (steps["failed"] > 0) {
+    if (steps[Done] == view.progress.size()) { return kDone; }
+    if (steps[Failed] > 0) {
       return report("arrange", "mend that, and the same command resumes", kFailed);
     }
-    const bool moves = steps["waits"] + steps["downloads"] + steps["loads"] > 0;
-    if ((!moves && steps["owner"] + steps["away"] > 0) || !wait_for_arranger()) {
-      output.write("the devices go on by themselves; murmur arrange shows how far they are\n");
+    const bool moves = steps[Waits] + steps[Downloads] + steps[Loads] > 0;
+    if ((!moves && steps[Owner] + steps[Away] > 0) || !wait_for_arranger()) {
+      output.write(
+          "the devices go on by themselves; murmur arrange shows how far they are, and\n"
+          "murmur arrange cancel ends the change\n");
       return kDone;
     }
     const auto json = fetch_for("arrange", arrange.node, {.target = arrange.target()});
@@ -103,11 +114,23 @@ int follow_arrangement(const ArrangeOptions& arrange, daemon::ArrangementsView v
   }
 }
 
+int cancel_arrangement(const ArrangeOptions& arrange) {
+  tell_whose_node("arrange", arrange.node);
+  net::HttpRequest request = owner_post(arrange.target());
+  request.body = R"({"cancel":true})";
+  const auto json = fetch_for("arrange", arrange.node, std::move(request));
+  if (!json) { return json.error(); }
+  Output(platform::kOutput)
+      .write(arrange.json ? *json + "\n" : "cancelled; each device keeps the model that it has\n");
+  return kDone;
+}
+
 }  // namespace
 
 int arrange_command(const CommandLine& line) {
   const Result<ArrangeOptions, Stop> arrange = parse_arrange(line);
   if (!arrange) { return report(arrange.error()); }
+  if (arrange->choice == "cancel") { return cancel_arrangement(*arrange); }
   auto json = fetch_for("arrange", arrange->node, {.target = arrange->target()});
   while (json && daemon::read_arrangements(*json).measuring) {
     if (!wait_for_arranger()) { return kFailed; }

@@ -12,10 +12,12 @@
 #include <vector>
 
 #include "base/encoding.h"
+#include "base/text.h"
 #include "cli/models/pull_model.h"
 #include "cli/options/options.h"
 #include "daemon/settings/data_folder.h"
 #include "models/catalogue.h"
+#include "models/elsewhere.h"
 #include "models/names.h"
 #include "models/store.h"
 #include "net/crypto/sha256.h"
@@ -96,6 +98,15 @@ Result<std::string> find_model(const std::string& text, const std::string& data_
   }
   if (auto path = running_file(text)) {
     return Found(boost::system::in_place_value, *std::move(path));
+  }
+  const Result<std::string> folder = models_folder(data_folder);
+  const models::Store store(folder ? *folder : "");
+  for (models::FoundModel& it : models::find_elsewhere(store)) {
+    const auto is_meant = [&](const std::string& name) { return models::is_same_name(name, text); };
+    if (!folder || !(is_meant(it.label) || is_meant(it.name))) { continue; }
+    if (!it.is_linked) { inspect(it); }
+    if (it.obstacle.empty()) { return Found(boost::system::in_place_value, link_found(store, it)); }
+    file = Error{printable(it.label + " of " + it.program + " cannot load: " + it.obstacle)};
   }
   if (can_be_pulled(text)) { return Found(boost::system::in_place_value, ""); }
   return file;

@@ -1,5 +1,7 @@
 #include "cli/models/model_advice.h"
 
+#include <unicode/uloc.h>
+
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <chrono>
@@ -125,7 +127,8 @@ std::string user_language() {
     const std::string_view code = locale.substr(0, locale.find_first_of("_.@"));
     return code == "C" || code == "POSIX" || code.empty() ? "en" : std::string(code);
   }
-  return "en";
+  const std::string_view system = uloc_getDefault();  // Windows has no such variables
+  return system.size() < 2 ? "en" : std::string(system.substr(0, system.find('_')));
 }
 
 namespace {

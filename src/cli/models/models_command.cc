@@ -22,6 +22,7 @@
 #include "models/advice.h"
 #include "models/arrangement.h"
 #include "models/catalogue.h"
+#include "models/elsewhere.h"
 #include "models/names.h"
 #include "models/rerankers.h"
 #include "platform/file.h"
@@ -83,7 +84,7 @@ RatingCells rating_cells(const http::ModelView* model) {
 
 /// Returns "en" for one language, else their number and the user's one if it is among them.
 std::string languages_cell(const models::Claims& claims, const std::string& language) {
-  if (claims.language_count == 1) { return std::string(claims.languages); }
+  if (claims.language_count <= 1 || claims.languages.empty()) { return claims.languages; }
   const std::vector<std::string> named = models::codes_in(claims.languages);
   const bool is_named = std::ranges::find(named, language) != named.end();
   const std::string first = is_named ? language : named.front();
@@ -163,6 +164,33 @@ std::string advice_text(const http::ModelsView& view, const std::string& languag
     text += printable(too_big->lacks.text()) + ".\n";
   }
   return text;
+}
+
+/// Returns the models of other programs that are not linked yet.
+std::vector<models::FoundModel> inspected_elsewhere(const models::Store& store) {
+  std::vector<models::FoundModel> found = models::find_elsewhere(store);
+  std::erase_if(found, [](const models::FoundModel& it) { return it.is_linked; });
+  for (models::FoundModel& it : found) { inspect(it); }
+  return found;
+}
+
+std::string elsewhere_text(const models::Store& store, std::size_t width) {
+  Table table({{"name"}, {"size", Align::Right}, {"in"}});
+  std::string obstacles;
+  bool has_rows = false;
+  for (const models::FoundModel& it : inspected_elsewhere(store)) {
+    has_rows = has_rows || it.obstacle.empty();
+    if (it.obstacle.empty()) {
+      table.add({printable(it.label), bytes_text(it.bytes), it.program});
+    } else {
+      obstacles +=
+          printable(it.label + " of " + it.program + " cannot load: " + it.obstacle) + "\n";
+    }
+  }
+  return (has_rows ? "\nOther programs have these, and murmur run NAME uses one in place:\n" +
+                         table.render(width)
+                   : "") +
+         (obstacles.empty() ? "" : "\n" + obstacles);
 }
 
 /// Returns a row for each family of models, with its maker's statements.
@@ -270,6 +298,12 @@ std::string models_json(const models::Store& store) {
   for (const models::UnfinishedModel& model : store.unfinished()) {
     out.begin_object().member("name", model.name).member("bytes", model.bytes).end_object();
   }
+  out.end_array().key("elsewhere").begin_array();
+  for (const models::FoundModel& it : inspected_elsewhere(store)) {
+    out.begin_object().member("name", it.label).member("program", it.program);
+    out.member("path", it.path).member("bytes", it.bytes).member("obstacle", it.obstacle);
+    out.end_object();
+  }
   out.end_array().end_object();
   return out.take();
 }
@@ -324,7 +358,8 @@ int models_command(const CommandLine& line) {
   bool json = false;
   Options options(
       {"models",
-       "Lists the models that were pulled or run, and GGUF files that you put beside them.",
+       "Lists the models that were pulled or run, and GGUF files that you put beside them.\n"
+       "Also lists those that Ollama, LM Studio and Hugging Face's tools have stored.",
        "[FLAGS]", "murmur models\nmurmur models --json"});
   options.add({"--data", "FOLDER", kDataHelp}, text_into(data_folder));
   options.add_switch("--json", json, "Print one JSON object instead");
@@ -349,6 +384,8 @@ int models_command(const CommandLine& line) {
   if (command.interrupt.raised()) { return killed_by(command.interrupt.signal()); }
   command.output.write(
       models_table(store, view, advises ? user_language() : "", command.output.table_columns()));
+  Output& beside = command.output.is_terminal() ? command.output : command.errors;
+  beside.write(elsewhere_text(store, beside.table_columns()));
   return kDone;
 }
 

@@ -11,7 +11,7 @@
 #include "answers/run/strategy.h"
 #include "base/rng.h"
 #include "base/time.h"
-#include "daemon/cluster/member_help.h"
+#include "daemon/cluster/member_roles.h"
 #include "net/crypto/identity.h"
 #include "node/node_core.h"
 #include "node/peer_choice.h"
@@ -230,7 +230,7 @@ void show_help(const CoreLoop& loop, http::ClusterView& view) {
       helpers[i].exam_answers += reliability.exam_of(rated[i].source(), {kind}).answers;
     }
   }
-  describe_help(helpers);
+  describe_roles(helpers);
 }
 
 namespace {

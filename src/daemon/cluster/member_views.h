@@ -25,7 +25,7 @@ void describe_memory(const membership::MemoryFacts& facts, http::PeerView& view)
 /// members that are alive or suspect, and whose record is signed, lend anything.
 void connect_leases(std::vector<http::PeerView>& members);
 
-/// Says what each member adds to its cluster (member_help.h). Requires their display names.
+/// Says what each member adds to its cluster (member_roles.h). Requires their display names.
 void show_help(const CoreLoop& loop, http::ClusterView& view);
 
 }  // namespace murmur::daemon

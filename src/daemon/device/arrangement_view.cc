@@ -3,9 +3,11 @@
 #include <spdlog/fmt/fmt.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <map>
+#include <type_traits>
 
 #include "api/json/json_members.h"
 #include "base/byte_text.h"
@@ -34,15 +36,39 @@ constexpr auto kArrangementMembers = [](auto& plan, const auto& member) {
   member("page_s", plan.page_s);
   member("ten_pages_s", plan.ten_pages_s);
   member("download_bytes", plan.download_bytes);
+  member("first_model", plan.first_model);
+  member("first_download_bytes", plan.first_download_bytes);
   member("parts", plan.parts, kPartMembers);
 };
 
+/// In the order of Step.
+constexpr auto kStepNames = std::to_array<std::string_view>(
+    {"waits", "downloads", "ready", "loads", "done", "failed", "away", "owner"});
+
+std::string name_of(Step step) {
+  return std::string(kStepNames.at(static_cast<std::size_t>(step)));
+}
+
 constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("device", progress.device);
-  member("step", progress.step);
+  std::string step = name_of(progress.step);
+  member("step", step);
+  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(progress)>>) {
+    const auto* const found = std::ranges::find(kStepNames, step);
+    progress.step = found == kStepNames.end() ? Step::Waits : Step(found - kStepNames.begin());
+  }
   member("file", progress.file);
   member("percent", progress.percent);
   member("error", progress.error);
+};
+
+constexpr auto kOwnModelMembers = [](auto& own, const auto& member) {
+  member("model", own.model);
+  member("label", own.label);
+  member("program", own.program);
+  member("bytes", own.bytes);
+  member("tokens_per_s", own.tokens_per_s);
+  member("obstacle", own.obstacle);
 };
 
 constexpr auto kArrangementsMembers = [](auto& view, const auto& member) {
@@ -51,13 +77,44 @@ constexpr auto kArrangementsMembers = [](auto& view, const auto& member) {
   member("offers", view.offers, kArrangementMembers);
   member("chosen", view.chosen, kArrangementMembers);
   member("progress", view.progress, kProgressMembers);
+  member("reason", view.reason);
+  member("own_models", view.own_models, kOwnModelMembers);
 };
 
 constexpr auto kOrderMembers = [](auto& order, const auto& member) {
   member("number", order.number);
   kArrangementMembers(order.plan, member);
   member("named", order.is_named);
-  member("done", order.is_done);
+  member("cancelled", order.is_cancelled);
+  member("languages", order.languages);
+};
+
+constexpr auto kRecordMembers = [](auto& record, const auto& member) {
+  kOrderMembers(record.order, member);
+  member("done", record.is_done);
+  member("stopped", record.is_stopped);
+  member("failures", record.failures);
+  member("wasted", record.wasted);
+  member("used", record.used);
+  member("former_model", record.former_model);
+};
+
+constexpr auto kFigureMembers = [](auto& model, const auto& member) {
+  member("name", model.name);
+  member("quant", model.quant);
+  member("bytes", model.file_bytes);
+  member("projector_bytes", model.projector_bytes);
+  member("parameters", model.parameters);
+  member("architecture", model.dimensions.architecture);
+  member("layers", model.dimensions.layers);
+  member("width", model.dimensions.width);
+  member("vocabulary", model.dimensions.vocabulary);
+  member("cache_bytes", model.dimensions.cache_bytes);
+  member("attention", model.dimensions.attention);
+  member("own_output", model.dimensions.has_own_output);
+  member("read_share", model.dimensions.read_share);
+  member("lookup_bytes", model.dimensions.lookup_bytes);
+  member("state_bytes", model.dimensions.state_bytes);
 };
 
 constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
@@ -72,6 +129,10 @@ constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
   member("has_guesser", report.facts.has_guesser);
   member("stored", report.facts.stored);
   member("refuses_guesses", report.facts.refuses_guesses);
+  member("own_models", report.facts.own_models, kFigureMembers);
+  member("newer_models", report.facts.newer_models);
+  member("unwanted", report.facts.unwanted);
+  member("flags", report.flags);
   member("leaves_choice", report.leaves_choice);
   member("measuring", report.is_measuring);
   member("order", report.order);
@@ -90,6 +151,17 @@ Object members_from_json(std::string_view json, const auto& members) {
   Object object;
   members(object, openai::MemberReader{reader.root()});
   return object;
+}
+
+bool is_newer_model(const std::string& file) {
+  const models::KnownModel* const known = models::find_known(file);
+  return known != nullptr && known->quality > 0 && known->is_newer;
+}
+
+/// Leaves out the files for which an earlier release would drop the whole order.
+Order as_sent(Order order) {
+  for (models::Part& part : order.plan.parts) { std::erase_if(part.files, is_newer_model); }
+  return order;
 }
 
 /// Returns the words for a role or a step.
@@ -114,14 +186,26 @@ ArrangementsView read_arrangements(std::string_view json) {
   return members_from_json<ArrangementsView>(json, kArrangementsMembers);
 }
 
-std::string to_json(const ArrangementOrder& order) { return members_to_json(order, kOrderMembers); }
+std::string to_json(const Order& order) { return members_to_json(as_sent(order), kOrderMembers); }
 
-ArrangementOrder read_order(std::string_view json) {
-  auto order = members_from_json<ArrangementOrder>(json, kOrderMembers);
-  for (const models::Part& part : order.plan.parts) {
-    if (!std::ranges::all_of(part.files, models::find_known)) { return {}; }
+std::string to_json(const arranging::Follower::Record& record) {
+  arranging::Follower::Record stored = record;
+  stored.order = as_sent(record.order);
+  return members_to_json(stored, kRecordMembers);
+}
+
+arranging::Follower::Record read_record(std::string_view json) {
+  auto record = members_from_json<arranging::Follower::Record>(json, kRecordMembers);
+  models::Arrangement& plan = record.order.plan;
+  if (plan.parts.empty()) { return {}; }
+  // Figures could change in their last digit on the way, so they decide no tie.
+  record.order.tie_break = members_to_json(Order{0, {plan.model, plan.parts}}, kOrderMembers);
+  for (models::Part& part : plan.parts) {
+    for (const std::string& file : {part.model, part.guesser}) {
+      if (is_newer_model(file)) { part.files.push_back(file); }
+    }
   }
-  return order.plan.parts.empty() ? ArrangementOrder() : order;
+  return record;
 }
 
 boost::json::object report_answer(const HousemateReport& report) {
@@ -139,6 +223,11 @@ boost::json::object report_answer(const HousemateReport& report) {
 HousemateReport read_report(const boost::json::object& answer) {
   auto report =
       members_from_json<HousemateReport>(boost::json::serialize(answer), kHousemateMembers);
+  std::erase_if(report.facts.own_models, [](const models::KnownModel& it) {
+    constexpr std::uint32_t kLayersMax = 512;
+    return it.dimensions.layers > kLayersMax || it.dimensions.read_share <= 0 ||
+           it.dimensions.read_share > 1;
+  });
   const lending::Offer own = lending::read_offer(answer);
   report.facts.device = {"", own.bytes, own.speeds};
   for (const bool shares : {false, true}) {
@@ -151,17 +240,22 @@ HousemateReport read_report(const boost::json::object& answer) {
 }
 
 std::string arrangement_text(const models::Arrangement& plan) {
-  constexpr double kWordsPerToken = 0.75;
   std::string text = printable(plan.model);
   if (plan.tokens_per_s > 0) {
     text += fmt::format(", {:.1f} words a second, {:.0f} s to read a page",
-                        plan.tokens_per_s * kWordsPerToken, std::max(plan.page_s, 1.0));
+                        plan.tokens_per_s * models::kWordsPerToken, std::max(plan.page_s, 1.0));
   }
   if (const double ten = plan.ten_pages_s; ten > 0) {
     text += ten < 90 ? fmt::format(", {:.0f} s for ten", std::max(ten, 1.0))
                      : fmt::format(", {:.0f} min for ten", ten / 60);
   }
   if (plan.download_bytes > 0) { text += ", downloads " + rounded_up_size(plan.download_bytes); }
+  if (!plan.first_model.empty()) {
+    const std::uint64_t first = plan.first_download_bytes;
+    text += "\n  first " + printable(plan.first_model) + " answers" +
+            (first > 0 ? ", after " + rounded_up_size(first) : "") + "; " + printable(plan.model) +
+            " follows, with " + rounded_up_size(plan.download_bytes - first);
+  }
   for (const models::Part& part : plan.parts) {
     const bool is_last = &part == &plan.parts.back();
     std::string line = part.device + " (" + (part.model.empty() ? "no model" : part.model) +
@@ -181,10 +275,28 @@ std::string arrangement_text(const models::Arrangement& plan) {
   return text + "\n";
 }
 
-std::string progress_text(const PartProgress& progress) {
-  std::string line = progress.device + " " + arrangement_words(progress.step);
+std::string own_models_text(const std::vector<OwnModelView>& models, bool is_choice) {
+  std::string text = models.empty() ? "" : "Your own models:\n";
+  for (std::size_t number = 1; const OwnModelView& it : models) {
+    std::string line = it.label + (it.program.empty() ? "" : " (" + it.program + ")");
+    if (it.tokens_per_s > 0) {
+      line += fmt::format(", {}, {:.1f} words a second", rounded_up_size(it.bytes),
+                          it.tokens_per_s * models::kWordsPerToken);
+    } else {
+      line += it.obstacle.empty() ? " does not fit" : " cannot load: " + it.obstacle;
+    }
+    const std::string mark = is_choice && it.tokens_per_s > 0 ? std::to_string(number++) : "-";
+    text += fmt::format("{:>3} {}\n", mark, printable(line));
+  }
+  return text;
+}
+
+std::string progress_text(const Progress& progress) {
+  std::string line = progress.device + " " + arrangement_words(name_of(progress.step));
   if (!progress.file.empty()) { line += " " + progress.file; }
-  if (progress.step == "downloads") { line += fmt::format(": {}%", progress.percent / 10 * 10); }
+  if (progress.step == Step::Downloads) {
+    line += fmt::format(": {}%", progress.percent / 10 * 10);
+  }
   return printable(progress.error.empty() ? line : line + ": " + progress.error.text());
 }
 

@@ -9,8 +9,11 @@
 #include <cstdio>
 #include <utility>
 
+#include "base/numbers.h"
 #include "daemon/device/model_list.h"
+#include "daemon/split/split_planner.h"
 #include "lending/lender.h"
+#include "models/advice.h"
 #include "models/names.h"
 #include "models/store.h"
 #include "models/supply.h"
@@ -21,51 +24,89 @@ namespace murmur::daemon {
 namespace asio = boost::asio;
 namespace {
 
-/// Returns the flags that a device's owner must give for its part; empty: none.
-std::string flags_for(const models::Part& part, const HousemateReport& report) {
-  const models::Housemate& it = report.facts;
+using arranging::Follower;
+
+/// Returns the settings that a start with another --model would lose.
+std::string limit_flags(const NodeConfig& config) {
   std::string flags;
-  const bool differs = it.model != part.model || (!part.guesser.empty() && !it.has_guesser);
-  if (differs && !report.leaves_choice) {
-    flags = " --model " + (part.model.empty() ? std::string(kNoModel) : part.model);
-    if (!part.guesser.empty()) { flags += " --guesser " + part.guesser; }
-  }
-  if (part.lent_bytes > it.lend_limit) {  // a tenth more, since the head's free memory varies
-    flags += " --lend " + std::to_string((part.lent_bytes / 90'000'000) + 1) + "00M";
-  }
+  const auto add = [&](bool is_set, const char* flag, const std::string& value) {
+    if (is_set) { flags += std::string(" --") + flag + " " + value; }
+  };
+  const auto size = [](std::optional<std::uint64_t> bytes) {
+    return bytes.value_or(0) % 1'000'000 == 0 ? std::to_string(bytes.value_or(0) / 1'000'000) + "M"
+                                              : std::to_string(bytes.value_or(0));
+  };
+  const NodeConfig usual;
+  add(config.memory_bytes.has_value(), "memory", size(config.memory_bytes));
+  add(config.threads != usual.threads, "threads", std::to_string(config.threads));
+  add(config.is_context_set, "ctx", std::to_string(config.context_tokens));
+  add(config.slots != usual.slots, "slots", std::to_string(config.slots));
+  add(config.gpu != usual.gpu, "gpu", config.gpu);
+  add(config.gpu_memory_bytes.has_value(), "gpu-memory", size(config.gpu_memory_bytes));
+  add(config.guesser == kGuesserOff, "guesser", config.guesser);
+  add(!config.engine_program.empty(), "engine-program", '"' + config.engine_program + '"');
   return flags;
 }
 
-/// Returns the first character of the next typed line; 0 if none comes in time.
-asio::awaitable<char> typed_within(asio::io_context& io, Duration time) {
+/// Returns the next typed line; an empty text if none comes in time.
+asio::awaitable<std::string> typed_within(asio::io_context& io, Duration time) {
   const auto patience = std::make_shared<asio::steady_timer>(io, time);
   platform::InputWatch input(io);
   input.wait([patience] { patience->cancel(); });
   const auto [has_typed] = co_await patience->async_wait(net::kNoThrow);
   input.cancel();
   std::array<char, 256> typed{};
-  co_return has_typed&& platform::read_some(platform::kInput, typed) > 0 ? typed[0] : '\0';
+  if (has_typed) { (void)platform::read_some(platform::kInput, std::span(typed).first(255)); }
+  co_return typed.data();
 }
 
 asio::awaitable<bool> hub_answers(models::Store store, const models::KnownModel* model) {
   co_return models::ask_hub(store, *model);
 }
 
+/// Returns the store's models that are not the catalogue's, and with `elsewhere` those of other
+/// programs. It inspects only the files that `earlier` lacks.
+asio::awaitable<std::vector<models::FoundModel>> inspected_models(
+    models::Store store, bool elsewhere, std::vector<models::FoundModel> earlier) {
+  std::vector<models::FoundModel> all;
+  for (const models::StoredModel& it : store.models()) {
+    const auto is_it = [&](const models::KnownModel& known) { return is_known(it, known); };
+    if (std::ranges::any_of(models::catalogue(), is_it)) { continue; }
+    all.push_back(
+        {.label = it.name, .program = "", .path = it.path, .bytes = it.bytes, .name = it.name});
+  }
+  for (const auto& it : elsewhere ? find_elsewhere(store) : std::vector<models::FoundModel>()) {
+    if (!it.is_linked) { all.push_back(it); }
+  }
+  const auto key = [](const auto& it) { return std::tie(it.path, it.bytes, it.name, it.label); };
+  for (models::FoundModel& it : all) {
+    const auto known = std::ranges::find(earlier, key(it), key);
+    known == earlier.end() ? inspect(it) : void(it = *known);
+  }
+  co_return all;
+}
+
+Follower::Record stored_record(const std::string& path, bool leaves_choice) {
+  if (!leaves_choice) { platform::remove_file(path); }
+  const auto kept = read_file(path, 1U << 20U);
+  return kept ? read_record(*kept) : Follower::Record();
+}
+
 }  // namespace
 
 Arranger::Arranger(Host host, const std::string& data_folder)
     : host_(std::move(host)),
-      order_path_(data_folder + "/arrangement.json"),
-      progress_{host_.config.name},
+      record_path_(data_folder + "/arrangement.json"),
+      follower_(host_.config.name, stored_record(record_path_, host_.config.leaves_choice)),
+      logged_progress_(progress_text(follower_.progress())),
       household_(host_.driver.loop(), host_.lending, host_.config.work_for == kWorkForSelf,
                  {[this] { return report(); }, [this](const auto& order) { hear(order); }}),
       tasks_(host_.driver.loop().executor(), net::stop_for_bug) {
-  if (!host_.config.leaves_choice) { platform::remove_file(order_path_); }
-  if (const auto kept = read_file(order_path_, 1U << 20U)) { order_ = read_order(*kept); }
+  const models::Part* const part = follower_.part();
   const bool has_lost_model = host_.config.has_no_model && host_.config.missing_model.empty() &&
-                              order_.is_done && own_part() != nullptr && !own_part()->model.empty();
-  must_choose_ = host_.config.leaves_choice && (order_.number == 0 || has_lost_model);
-  if (own_part() != nullptr && !order_.is_done) { progress_.step = "waits"; }
+                              !follower_.is_busy() && part != nullptr && !part->model.empty();
+  must_choose_ = host_.config.leaves_choice && (follower_.order().number == 0 || has_lost_model);
+  if (must_choose_) { follower_.forget_removals(); }
 }
 
 // --- Offers
@@ -76,11 +117,9 @@ HousemateReport Arranger::report() {
   const LendingStatus lends = host_.lending.status();
   const std::uint64_t lent = lends.lease ? lends.lease->terms.bytes : 0;
   models::Housemate it = housemate_with(store_, host_.model.device(), host_.model.tokens());
-  if (!config.memory_bytes) { it.device.bytes += lent; }
+  it.device.bytes = host_.room_bytes() + (config.memory_bytes ? 0 : lent);
   if (platform::kCanConfine) {
-    // The planner cannot tell what a model outside the catalogue takes.
-    const std::uint64_t own =
-        models::rank_of(engine.model) > 0 ? host_.model.room().taken_bytes() : 0;
+    const std::uint64_t own = host_.model.room().taken_bytes();
     const std::uint64_t free = platform::free_memory_bytes().value_or(0) + own + lent;
     it.lendable_bytes =
         lending::offer_bytes({.total_bytes = it.memory_bytes, .free_bytes = free}, UINT64_MAX);
@@ -91,35 +130,109 @@ HousemateReport Arranger::report() {
   it.has_guesser = engine.has_guesser;
   it.refuses_guesses |= config.guesser == kGuesserOff || !config.engine_program.empty() ||
                         (it.keeps_model && !engine.guesses);
-  it.model = it.keeps_model ? engine.model : models::stem_of(models::base_name(config.model_path));
-  if (const auto* const known = models::known_like(it.model)) { it.model = known->name; }
+  it.model = models::planned_name(
+      it.keeps_model ? engine.model : models::stem_of(models::base_name(config.model_path)));
+  if (std::exchange(described_path_, config.model_path) != config.model_path) {
+    figures_ = models::figures_of(config.model_path);
+    if (figures_) { paths_[it.model] = config.model_path; }
+  }
+  if (it.keeps_model && engine.parameters > 0) {
+    // Another server holds that model, perhaps on other hardware.
+    const auto& model =
+        it.own_models.emplace_back(models::figures_by_size(it.model, engine.parameters));
+    const CoreLoop& loop = host_.driver.loop();
+    const auto shown = static_cast<std::uint64_t>(loop.core().speeds(loop.now()).decode() *
+                                                  static_cast<double>(model.file_bytes));
+    it.device.bytes = std::max(it.device.bytes, 2 * model.file_bytes);
+    if (shown > 0) { it.device.speeds = speeds_like(it.device.speeds, shown); }
+  } else if (figures_ && (std::ranges::count(it.stored, it.model) == 0 ||
+                          std::ranges::count(it.newer_models, it.model) > 0)) {
+    it.own_models = {*figures_};
+  }
+  for (const std::string& file : follower_.record().used) {
+    if (!it.has(file)) { it.unwanted.push_back(file); }
+  }
   const bool is_measuring = it.device.speeds.empty() && host_.model.speeds().is_measuring();
-  return {it, config.leaves_choice, is_measuring, progress_, to_json(order_)};
+  return {it,
+          config.leaves_choice,
+          is_measuring,
+          follower_.progress(),
+          to_json(follower_.order()),
+          limit_flags(config)};
 }
 
-models::Planner Arranger::planner(Reach reach, const std::string& wanted) const {
+asio::awaitable<void> Arranger::look_for_own_models(Purpose purpose) {
+  auto looking = inspected_models(store_, purpose != Purpose::Auto, own_models_);
+  own_models_ = co_await asio::co_spawn(helper_, std::move(looking), asio::use_awaitable);
+}
+
+std::vector<models::FoundModel> Arranger::own_models(Purpose purpose) const {
+  const bool is_for_owner = purpose == Purpose::FirstOffer || purpose == Purpose::Offer;
+  const auto is_name = [](const std::string& it) { return it != "none"; };
+  const bool withholds = std::ranges::any_of(host_.config.withheld, is_name);
+  std::vector<models::FoundModel> usable;
+  for (const models::FoundModel& it : own_models_) {
+    const bool is_twin = it.figures && std::ranges::any_of(usable, [&](const auto& other) {
+                           return other.figures && other.figures->name == it.figures->name;
+                         });
+    const bool may_name = it.program.empty() ? !withholds : is_for_owner;
+    if (may_name && !is_twin && (it.figures || !it.obstacle.empty())) { usable.push_back(it); }
+  }
+  return usable;
+}
+
+/// A large download that an owner has ordered goes on.
+std::uint64_t Arranger::unasked_download_max(const models::Housemate& member) const {
+  const std::vector<models::Part>& parts = follower_.order().plan.parts;
+  const auto part = std::ranges::find(parts, member.device.name, &models::Part::device);
+  std::uint64_t ordered = 0;
+  for (const models::KnownModel& it : models::obtainable_models(store_)) {
+    const bool is_ordered = part != parts.end() && std::ranges::count(part->files, it.name) > 0;
+    ordered += is_ordered && !member.has(it.name) ? it.download_bytes() : 0;
+  }
+  return std::max(ordered, models::kFirstDownloadBytesMax);
+}
+
+models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) const {
   std::vector<models::Housemate> members;
   std::vector<std::string> held;
-  if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {
-    held.push_back(wanted);
-  }
+  bool has_own_models = false;
   for (const auto& [name, report] : household_.reports()) {
     models::Housemate& it = members.emplace_back(report.facts);
     held.insert(held.end(), it.stored.begin(), it.stored.end());
     held.push_back(it.model);
-    it.keeps_model = it.keeps_model || report.is_asleep;
-    if (reach == Reach::All) { continue; }
-    const bool agrees = report.leaves_choice || name == host_.config.name;
-    it.keeps_model = it.keeps_model || reach == Reach::Nobody || !agrees;
+    it.keeps_model = it.keeps_model || report.is_asleep || purpose == Purpose::Present;
+    for (const models::FoundModel& own : own_models(purpose)) {
+      if (name != host_.config.name || !own.figures || it.has(own.figures->name)) { continue; }
+      it.own_models.push_back(*own.figures);
+      has_own_models = true;
+    }
+    if (purpose == Purpose::Auto) { it.download_max = unasked_download_max(it); }
+    if (purpose == Purpose::Auto || purpose == Purpose::FirstOffer) {
+      it.keeps_model = it.keeps_model || !(report.leaves_choice || name == host_.config.name);
+    } else if (purpose != Purpose::Present) {
+      it.unwanted.clear();  // an owner who names a model may ask for them again
+      continue;
+    }
     if (it.lend_limit == 0) { it.lendable_bytes = 0; }
   }
-  return {std::move(members), models::obtainable_models(store_, held)};
+  for (models::Housemate& it : members) {
+    if (purpose == Purpose::Copy) { it.newer_models = held; }
+  }
+  if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {
+    held.push_back(wanted);
+  }
+  std::vector<models::KnownModel> obtainable = models::obtainable_models(store_, held);
+  if (purpose == Purpose::FirstOffer && has_own_models && host_.driver.loop().now() < ask_hub_at_) {
+    std::erase_if(obtainable, [&](auto& it) { return std::ranges::count(held, it.name) == 0; });
+  }
+  return {std::move(members), obtainable};
 }
 
-asio::awaitable<void> Arranger::confirm_offers(Reach reach, std::string language,
+asio::awaitable<void> Arranger::confirm_offers(Purpose purpose, std::string languages,
                                                bool only_recommended) {
   while (!is_measuring() && host_.driver.loop().now() >= ask_hub_at_) {
-    std::vector<models::Arrangement> offers = planner(reach).offer(language);
+    std::vector<models::Arrangement> offers = planner(purpose).offer(languages);
     std::ranges::stable_partition(offers, &models::Arrangement::is_recommended);
     std::vector<std::string> files;
     for (const models::Arrangement& plan : offers) {
@@ -127,11 +240,12 @@ asio::awaitable<void> Arranger::confirm_offers(Reach reach, std::string language
       for (const models::Part& it : plan.parts) {
         files.insert(files.end(), it.files.begin(), it.files.end());
       }
+      if (plan.first_download_bytes > 0) { files.push_back(plan.first_model); }
     }
     const models::KnownModel* const model = models::first_unasked(store_, files);
     if (model == nullptr) { co_return; }
     auto asking = hub_answers(store_, model);
-    const bool answers = co_await asio::co_spawn(asker_, std::move(asking), asio::use_awaitable);
+    const bool answers = co_await asio::co_spawn(helper_, std::move(asking), asio::use_awaitable);
     if (!answers) { ask_hub_at_ = host_.driver.loop().now() + 60s; }
   }
 }
@@ -141,25 +255,55 @@ bool Arranger::is_measuring() const {
                              [](const auto& it) { return it.second.is_measuring; });
 }
 
-models::Arrangement Arranger::with_commands(models::Arrangement plan) const {
+std::string Arranger::household_languages() const {
+  const std::string& ordered = follower_.order().languages;
+  if (std::ranges::count(models::codes_in(ordered), host_.config.language) > 0) { return ordered; }
+  return ordered + (ordered.empty() ? "" : " ") + host_.config.language;
+}
+
+models::Arrangement Arranger::with_commands(models::Arrangement plan) {
+  const arranging::Members all = members();
   for (models::Part& part : plan.parts) {
-    const auto report = household_.reports().find(part.device);
-    if (report == household_.reports().end()) { continue; }
-    const std::string flags = flags_for(part, report->second);
+    const auto member = all.find(part.device);
+    if (member == all.end()) { continue; }
+    std::string flags;
+    if (member->second.needs_choice_for(part)) {
+      flags = " --model " + (part.model.empty() ? std::string(kNoModel) : part.model) +
+              household_.reports().at(part.device).flags;
+      if (!part.guesser.empty() && flags.find(" --guesser ") == std::string::npos) {
+        flags += " --guesser " + part.guesser;
+      }
+    }
+    if (part.lent_bytes > member->second.lend_limit) {
+      // A tenth more, since the head's free memory varies.
+      flags += " --lend " + std::to_string((part.lent_bytes / 90'000'000) + 1) + "00M";
+    }
     part.command = flags.empty() ? "" : "murmur up" + flags;
   }
   return plan;
 }
 
-ArrangementsView Arranger::view(Reach reach, const std::string& language) const {
+ArrangementsView Arranger::view(Purpose purpose, const std::string& languages) {
   ArrangementsView view{.measuring = is_measuring()};
-  if (order_.number > 0) { view.chosen = with_commands(order_.plan); }
-  for (const models::Part& part : order_.plan.parts) { view.progress.push_back(progress_of(part)); }
+  if (const Order& order = follower_.order(); order.number > 0 && !order.is_cancelled) {
+    view.chosen = with_commands(order.plan);
+    const arranging::Members all = members();
+    for (const models::Part& it : order.plan.parts) {
+      view.progress.push_back(follower_.progress_of(it, all));
+    }
+  }
   if (view.measuring) { return view; }
-  view.present = planner(Reach::Nobody).with("", language);
-  view.offers = planner(reach).offer(language);
+  view.present = planner(Purpose::Present).with("", languages);
+  const models::Planner possible = planner(purpose);
+  view.offers = possible.offer(languages);
+  view.reason = possible.why_not_better(languages);
   for (models::Arrangement& it : view.offers) {
-    if (reach == Reach::All) { it = with_commands(it); }
+    if (purpose == Purpose::Offer) { it = with_commands(it); }
+  }
+  for (const models::FoundModel& it : own_models(purpose)) {
+    const auto plan = it.figures ? possible.with(it.figures->name, languages) : std::nullopt;
+    view.own_models.push_back({it.figures ? it.figures->name : "", it.label, it.program, it.bytes,
+                               plan ? plan->tokens_per_s : 0, it.obstacle});
   }
   return view;
 }
@@ -169,34 +313,59 @@ void Arranger::serve(http::ArrangeRequest request, http::OnArranged done) {
 }
 
 asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArranged done) {
+  const Purpose purpose = request.is_first ? Purpose::FirstOffer : Purpose::Offer;
+  co_await look_for_own_models(purpose);
   co_await household_.survey();
-  if (request.language.empty()) { request.language = host_.config.language; }
-  const Reach reach = request.is_first ? Reach::ThoseWhoLeftTheChoice : Reach::All;
-  if (request.model.empty()) {
-    co_await confirm_offers(reach, request.language, false);
+  if (request.language.empty()) { request.language = household_languages(); }
+  if (request.model.empty() && !request.cancels) {
+    co_await confirm_offers(purpose, request.language, false);
   } else {
-    // An order that is under way keeps its roles. One that is stuck is planned again.
-    std::map<std::string, std::size_t> steps;
-    for (const models::Part& it : order_.plan.parts) { ++steps[progress_of(it).step]; }
-    const bool resumes = order_.plan.model == request.model && steps["downloads"] > 0 &&
-                         steps["failed"] + steps["owner"] == 0;
-    if (!resumes && is_measuring()) { co_return done(Error{say("arrange_measuring")}); }
-    const auto plan =
-        resumes ? order_.plan : planner(reach, request.model).with(request.model, request.language);
-    if (!plan) { co_return done(Error{say("arrange_impossible", request.model)}); }
-    if (request.is_first && host_.model.path()) {
-      host_.config.leaves_choice = true;
-      host_.keep_config();
+    if (const Result<void> taken = take(request, purpose); !taken) {
+      co_return done(taken.error());
     }
-    choose(*plan, !request.is_first);
     co_await household_.survey();
   }
-  done(Result<std::string>(boost::system::in_place_value, to_json(view(reach, request.language))));
+  done(
+      Result<std::string>(boost::system::in_place_value, to_json(view(purpose, request.language))));
 }
 
-asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendation() {
+Result<void> Arranger::take(const http::ArrangeRequest& request, Purpose purpose) {
+  const Order& order = follower_.order();
+  if (request.cancels) {
+    // An earlier release needs a part in an order, and stops if it has none of its own.
+    const std::string model = report().facts.model;
+    const models::Part own{.device = host_.config.name, .model = model};
+    must_choose_ = false;
+    hear(to_json(Order{order.number + 1, {model, {own}}, false, true, order.languages}));
+    return {};
+  }
+  const models::KnownModel* const known = models::find_known(request.model);
+  std::string model = known != nullptr ? known->name : models::planned_name(request.model);
+  for (const models::FoundModel& it : own_models(purpose)) {
+    if (it.figures && it.label == request.model) { model = it.figures->name; }
+  }
+  // An order that is under way keeps its roles. One that is stuck is planned again.
+  std::map<Step, std::size_t> steps;
+  const arranging::Members all = members();
+  for (const models::Part& it : order.plan.parts) { ++steps[follower_.progress_of(it, all).step]; }
+  const bool resumes = order.plan.model == model && !order.is_cancelled &&
+                       steps[Step::Downloads] > 0 && steps[Step::Failed] + steps[Step::Owner] == 0;
+  if (!resumes && is_measuring()) { return Error{say("arrange_measuring")}; }
+  const auto plan = resumes ? order.plan : planner(purpose, model).with(model, request.language);
+  if (!plan) { return Error{say("arrange_impossible", request.model)}; }
+  if (request.is_first && host_.model.path()) {
+    host_.config.leaves_choice = true;
+    host_.keep_config();
+  }
+  choose(*plan, request.language, !request.is_first);
+  return {};
+}
+
+asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendation(
+    Purpose purpose) {
   const CoreLoop& loop = host_.driver.loop();
   const Instant arrived_by = loop.now() + (host_.config.cluster.token ? 10s : 1s);
+  co_await look_for_own_models(purpose);
   asio::steady_timer pause(loop.executor());
   for (bool waits = true; waits;) {
     pause.expires_after(300ms);
@@ -204,191 +373,215 @@ asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendati
     co_await household_.survey();
     waits = is_measuring() || (household_.reports().size() == 1 && loop.now() < arrived_by);
   }
-  co_await confirm_offers(Reach::ThoseWhoLeftTheChoice, host_.config.language, true);
-  const models::Planner possible = planner(Reach::ThoseWhoLeftTheChoice);
-  // A model that an owner has preferred to the recommended one stays.
-  const auto chosen = order_.number > 0 && !order_.plan.is_recommended
-                          ? possible.with(order_.plan.model, host_.config.language)
-                          : std::nullopt;
-  co_return chosen ? chosen : possible.recommend(host_.config.language);
+  const std::string languages = household_languages();
+  co_await confirm_offers(purpose, languages, true);
+  const models::Planner possible = planner(purpose);
+  // A model stays if an owner has preferred it, or if the language that it was chosen for is lost.
+  const Order& order = follower_.order();
+  const bool stays = order.number > 0 && !order.is_cancelled &&
+                     (!order.plan.is_recommended || order.languages.empty());
+  const auto chosen = stays ? possible.with(order.plan.model, languages) : std::nullopt;
+  co_return chosen ? chosen : possible.recommend(languages);
 }
 
 asio::awaitable<bool> Arranger::ask_owner(asio::io_context& io) {
   std::puts("measuring, to find the best model");
   is_asking_ = true;
-  const std::optional<models::Arrangement> plan = co_await first_recommendation();
+  std::optional<models::Arrangement> plan = co_await first_recommendation(Purpose::FirstOffer);
   if (!plan) { co_return false; }
   // An Enter from before the question is no consent.
   for (int line = 0; line < 100; ++line) {
-    const char early = co_await typed_within(io, 50ms);
-    if (early == 0) { break; }
+    const std::string early = co_await typed_within(io, 50ms);
+    if (early.empty()) { break; }
   }
-  std::printf(
-      "\nrecommended: %s\nPress Enter to take it, and to leave this device's model to the cluster "
-      "from now on.\nWith n, or in 30 s, it takes a model that is here, or a small one.\n",
-      arrangement_text(*plan).c_str());
+  const std::string languages = household_languages();
+  ArrangementsView shown = view(Purpose::FirstOffer, languages);
+  std::string text = "\nrecommended: " + arrangement_text(*plan);
+  if (plan->is_recommended && !shown.reason.empty()) { text += printable(shown.reason) + "\n"; }
+  text += own_models_text(shown.own_models, true) +
+          "Press Enter to take it, and to leave this device's model to the cluster from now on.\n";
+  std::erase_if(shown.own_models, [](const OwnModelView& it) { return it.tokens_per_s <= 0; });
+  if (!shown.own_models.empty()) { text += "With a number, it takes that model instead.\n"; }
+  std::printf("%sWith n, or in 30 s, it takes a model that is here, or a small one.\n",
+              text.c_str());
   (void)std::fflush(stdout);
-  const char answer = co_await typed_within(io, 30s);
-  if (std::string_view("\r\nyY").find(answer) == std::string_view::npos) { co_return false; }
+  const std::string answer = co_await typed_within(io, 30s);
+  if (const auto number =
+          as_number_within<std::size_t>(trimmed(answer), 1, shown.own_models.size())) {
+    plan = planner(Purpose::FirstOffer).with(shown.own_models[*number - 1].model, languages);
+  } else if (answer.find_first_of("\r\nyY") != 0) {
+    plan.reset();
+  }
+  if (!plan) { co_return false; }
   host_.config.leaves_choice = true;
-  choose(*plan);
+  choose(*plan, languages);
   co_return true;
 }
 
 void Arranger::suggest() {
   constexpr double kGainMin = 1.2;
-  const std::string& language = host_.config.language;
-  const auto present = planner(Reach::Nobody).with("", language);
-  knows_present_ = std::ranges::all_of(household_.reports(), [](const auto& it) {
-    return it.second.facts.model.empty() || models::rank_of(it.second.facts.model) > 0;
-  });
-  const models::Planner possible = planner(Reach::All);
-  std::optional<models::Arrangement> plan = possible.recommend(language);
+  const std::string languages = household_languages();
+  const auto present = planner(Purpose::Present).with("", languages);
+  const models::Planner possible = planner(Purpose::Suggestion);
+  std::optional<models::Arrangement> plan = possible.recommend(languages);
+  const Order& order = follower_.order();
   const auto is_here = [&](const auto& it) { return household_.reports().contains(it.device); };
-  const bool has_left = !std::ranges::all_of(order_.plan.parts, is_here);
-  const bool is_as_chosen = !has_left && order_.plan.parts.size() == household_.reports().size();
-  if (present && plan && models::rank_of(plan->model) <= models::rank_of(present->model)) {
+  const bool has_left = !std::ranges::all_of(order.plan.parts, is_here);
+  const bool is_as_chosen =
+      !has_left && !order.is_cancelled && order.plan.parts.size() == household_.reports().size();
+  if (present && plan && possible.rank(plan->model) <= possible.rank(present->model)) {
     // A smaller model is suggested only if the present one has lost a helper.
-    if (!has_left) { plan = possible.with(present->model, language); }
+    if (!has_left) { plan = possible.with(present->model, languages); }
     const bool has_idle =
         std::ranges::any_of(present->parts, [](auto& it) { return it.roles.empty(); });
     if (plan && plan->seconds() * (has_idle ? 1 : kGainMin) >= present->seconds()) { plan.reset(); }
   }
-  if (is_as_chosen || !knows_present_) { plan.reset(); }
+  const bool knows_all = std::ranges::all_of(household_.reports(), [&](const auto& it) {
+    return it.second.facts.model.empty() || possible.rank(it.second.facts.model) > 0;
+  });
+  if (is_as_chosen || !knows_all) { plan.reset(); }
   if (plan && (!suggestion_ || suggestion_->model != plan->model)) {
     spdlog::info("{}", say("could_arrange", plan->model).text());
   }
   suggestion_ = plan;
+
+  copy_from_.clear();
+  const auto copied =
+      present ? planner(Purpose::Copy).with(present->model, languages) : std::nullopt;
+  for (const models::Part& it : copied ? copied->parts : std::vector<models::Part>()) {
+    const HousemateReport& report = household_.reports().at(it.device);
+    if (it.model == present->model && it.model != report.facts.model && !report.leaves_choice) {
+      copy_from_[it.device] = present->parts[0].device;
+    }
+  }
 }
 
 void Arranger::advise(http::ClusterView& view) const {
   for (http::PeerView& it : view.members) {
     if (is_asking_ && it.is_self) { it.adds = {}; }  // the recommendation says more
-    if (!knows_present_ || it.engine_generation < membership::kEngineGeneration) { continue; }
-    if (host_.config.leaves_choice) {
-      it.could_add = {};
-      it.copy_from.clear();
+    if (!it.could_add.empty()) { continue; }
+    const auto wanted = copy_from_.find(it.name);
+    const auto source = std::ranges::find(
+        view.members, wanted == copy_from_.end() ? "" : wanted->second, &http::PeerView::name);
+    // The exam knows more than the sizes of the models.
+    const bool writes = it.adds.coded() != nullptr && it.adds.coded()->wording->code == "adds_most";
+    if (source != view.members.end() && source->offered_bytes > 0 && source->accepts_bulk &&
+        source->state == "alive" && !source->outvoted && !writes && source->model != it.model) {
+      it.could_add = say("could_copy_unmeasured", source->display_name);
+      it.copy_from = source->name;
+    } else if (suggestion_ && it.is_self) {
+      it.could_add = say("could_arrange", suggestion_->model);
     }
-    if (suggestion_ && it.is_self) { it.could_add = say("could_arrange", suggestion_->model); }
   }
 }
 
 // --- Orders
 
-void Arranger::choose(models::Arrangement plan, bool is_named) {
-  const auto recommended = planner(Reach::All).recommend(host_.config.language);
+void Arranger::choose(models::Arrangement plan, const std::string& languages, bool is_named) {
+  const auto recommended = planner(Purpose::Offer).recommend(languages);
   plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
+  const auto own = std::ranges::find(plan.parts, host_.config.name, &models::Part::device);
+  for (const models::FoundModel& it : own_models(Purpose::Offer)) {
+    const std::string model = it.figures ? it.figures->name : "-";
+    const bool is_used = own != plan.parts.end() && (model == own->model || model == own->guesser ||
+                                                     model == plan.first_model);
+    if (is_used && !it.program.empty() && !report().facts.has(model)) {
+      paths_[model] = link_found(store_, it);
+    }
+  }
   must_choose_ = false;
-  adopt({order_.number + 1, std::move(plan), is_named});
+  const std::uint64_t number = follower_.order().number + 1;
+  hear(to_json(Order{number, with_commands(std::move(plan)), is_named, false, languages}));
 }
 
 void Arranger::take_choice_back() {
   if (!std::exchange(host_.config.leaves_choice, false)) { return; }
   must_choose_ = false;
-  platform::remove_file(order_path_);
-  adopt(order_);  // without a part in it
+  platform::remove_file(record_path_);
+  kept_record_.clear();
+  follow();
   host_.keep_config();
 }
 
 void Arranger::hear(const std::string& order) {
-  const ArrangementOrder heard = read_order(order);
-  // Two owners may choose at once. Figures could change in their last digit on the way.
-  const auto key = [](const ArrangementOrder& it) {
-    return std::pair(it.number, to_json(ArrangementOrder{0, {it.plan.model, it.plan.parts}}));
-  };
-  if (key(heard) > key(order_)) { adopt({heard.number, heard.plan, heard.is_named}); }
-}
-
-void Arranger::adopt(ArrangementOrder order) {
-  order_ = std::move(order);
+  if (!follower_.hear(read_record(order).order)) { return; }
   suggestion_.reset();
-  retry_at_ = {};
-  failed_loads_ = 0;
-  has_loaded_ = false;
-  idle_at_ = host_.driver.loop().now();
-  if (!host_.config.has_no_model) { former_path_ = host_.config.model_path; }
-  const models::Part* const part = own_part();
-  const std::optional<http::PullView> pull = host_.pulls.view();
-  const bool is_pulling = pull && pull->running && pull->model == pulled_;
-  const bool is_wanted = part != nullptr && std::ranges::count(part->files, pulled_) > 0;
-  if (is_pulling && !is_wanted) { host_.pulls.stop(); }
-  if (!is_pulling || !is_wanted) {
-    pulled_.clear();
-    progress_ = {host_.config.name, part != nullptr ? "waits" : "done", order_.plan.model};
-  }
-  keep_order();
+  keep_record();
 }
 
-void Arranger::keep_order() {
+void Arranger::keep_record() {
   if (!host_.config.leaves_choice || must_choose_) { return; }
-  if (const auto kept = write_private_file(order_path_, to_json(order_)); !kept) {
+  const std::string text = to_json(follower_.record());
+  if (std::exchange(kept_record_, text) == text) { return; }
+  if (const auto kept = write_private_file(record_path_, text); !kept) {
     spdlog::warn("the arrangement is not saved: {}", kept.error().message.text());
   }
 }
 
+arranging::Members Arranger::members() {
+  std::map<std::string, HousemateReport> reports = household_.reports();
+  reports[host_.config.name] = report();
+  arranging::Members members;
+  for (const auto& [name, it] : reports) {
+    members[name] = {.model = it.facts.model,
+                     .has_guesser = it.facts.has_guesser,
+                     .lend_limit = it.facts.lend_limit,
+                     .stored = it.facts.stored,
+                     .leaves_choice = it.leaves_choice,
+                     .is_asleep = it.is_asleep,
+                     .is_awaited = it.order.empty() && it.is_measuring,
+                     .order = read_record(it.order).order.number,
+                     .progress = it.progress};
+  }
+  return members;
+}
+
 asio::awaitable<void> Arranger::watch() {
+  constexpr std::uint64_t kToyParameters = 100'000'000;
   is_asking_ = false;
   asio::steady_timer pause(host_.driver.loop().executor());
   std::string judged;
   for (std::uint64_t second = 0;; ++second) {
     if (must_choose_ && second % 10 == 0) {  // memory, disk or a lender may come later
-      const std::optional<models::Arrangement> plan = co_await first_recommendation();
+      const std::optional<models::Arrangement> plan = co_await first_recommendation(Purpose::Auto);
       const bool was_told = std::exchange(nothing_fits_, !plan);
       if (plan && must_choose_) {
-        choose(*plan);
+        const Sentence reason = planner(Purpose::Auto).why_not_better(household_languages());
+        choose(*plan, household_languages());
         std::printf("arranging: %s", arrangement_text(*plan).c_str());
+        if (plan->is_recommended && !reason.empty()) { std::puts(printable(reason).c_str()); }
       } else if (!plan && !was_told) {
         std::printf("arranging: %s\n", why_no_model().text().c_str());
       }
       (void)std::fflush(stdout);
     }
-    std::string members = host_.config.model_path;
+    // A survey makes all members measure, which is of no use beside toys and scripts.
+    const engine::EngineInfo& engine = host_.driver.engine().info();
+    bool cares = host_.config.leaves_choice || engine.parameters >= kToyParameters ||
+                 models::rank_of(engine.model) > 0;
+    std::string names = host_.config.model_path;
     const std::vector<LivingMember> others = household_.members();
-    for (const LivingMember& it : others) { members += '\n' + it.member.name + it.meta.model; }
-    // A survey makes all members measure, which is of no use beside other models.
-    const bool cares =
-        host_.config.leaves_choice || models::rank_of(host_.driver.engine().info().model) > 0;
-    const bool is_news = cares && members != judged && !(others.empty() && judged.empty());
-    const auto has_work = [&] { return own_part() != nullptr && !order_.is_done; };
+    for (const LivingMember& it : others) {
+      names += '\n' + it.member.name + it.meta.model;
+      cares = cares || (it.meta.offered_mebibytes > 0 && it.meta.model != engine.model);
+    }
+    const bool is_news = cares && names != judged && !(others.empty() && judged.empty());
+    const bool follows = host_.config.leaves_choice && follower_.is_busy() && !must_choose_;
     const bool is_missed =
-        second % 10 == 0 && std::ranges::any_of(order_.plan.parts, [&](auto& part) {
-          return members.find(part.device) != std::string::npos && progress_of(part).step == "away";
+        second % 10 == 0 && std::ranges::any_of(follower_.order().plan.parts, [&](auto& part) {
+          return names.find(part.device) != std::string::npos &&
+                 follower_.progress_of(part, members()).step == Step::Away;
         });
-    if (is_news || is_missed || has_work()) { co_await household_.survey(); }
-    if (has_work()) { follow(*own_part()); }
+    if (is_news || is_missed || follows) { co_await household_.survey(); }
+    if (follower_.is_busy() && !must_choose_) { follow(); }
     if (is_news && !is_measuring()) {
-      judged = members;
+      judged = names;
       suggest();
     }
-    knows_present_ = knows_present_ && cares;
+    if (!cares) { judged.clear(), suggestion_.reset(), copy_from_.clear(); }
     pause.expires_after(1s);
     co_await pause.async_wait(net::kNoThrow);
   }
-}
-
-const models::Part* Arranger::own_part() const {
-  const auto part = std::ranges::find(order_.plan.parts, host_.config.name, &models::Part::device);
-  return part == order_.plan.parts.end() || !host_.config.leaves_choice ? nullptr : &*part;
-}
-
-PartProgress Arranger::progress_of(const models::Part& part) const {
-  const auto found = household_.reports().find(part.device);
-  if (found == household_.reports().end()) { return {part.device, "away"}; }
-  const HousemateReport& it = found->second;
-  if (it.order.empty() && it.is_measuring) { return {part.device, "waits"}; }  // not heard yet
-  if (!flags_for(part, it).empty()) { return {part.device, "owner"}; }
-  if (!it.leaves_choice) { return {part.device}; }
-  if (part.device == host_.config.name) { return progress_; }
-  return read_order(it.order).number < order_.number ? PartProgress{part.device, "away"}
-                                                     : it.progress;
-}
-
-void Arranger::show(std::string step, std::string file, Sentence error, std::uint64_t percent) {
-  const std::string before = progress_text(progress_);
-  progress_ = {host_.config.name, std::move(step), std::move(file), percent, std::move(error)};
-  if (progress_text(progress_) == before) { return; }
-  spdlog::log(progress_.error.empty() ? spdlog::level::info : spdlog::level::err, "{}",
-              progress_text(progress_));
 }
 
 Sentence Arranger::why_no_model() const {
@@ -399,164 +592,90 @@ Sentence Arranger::why_no_model() const {
                : "no model fits yet; free some memory or disk space";
   }
   if (is_asking_ || must_choose_) { return say("arrange_measuring"); }
-  if (!progress_.error.empty()) { return progress_.error; }
-  const models::Part* const part = own_part();
-  const bool is_coming = part != nullptr && !part->model.empty() && progress_.step != "done";
+  const Progress& progress = follower_.progress();
+  if (!progress.error.empty()) { return progress.error; }
+  const models::Part* const part = host_.config.leaves_choice ? follower_.part() : nullptr;
+  const bool is_coming = part != nullptr && !part->model.empty() && progress.step != Step::Done;
   return is_coming ? say("still_pulling", part->model) : say("no_model");
 }
 
-/// A pull asks the members before the hub. So if none has the file, only the first who can gets it.
-/// If that one goes away, it has a minute to come back and resume.
-bool Arranger::may_pull(const std::string& file) {
-  const Instant now = host_.driver.loop().now();
-  const auto any = [&](const auto& holds) {
-    return std::ranges::any_of(household_.reports(), [&](const auto& it) {
-      return it.first != host_.config.name && !it.second.is_asleep && holds(it.second);
-    });
-  };
-  if (any([&](const auto& it) { return std::ranges::count(it.facts.stored, file) > 0; })) {
-    return true;
-  }
-  if (any([&](const auto& it) {
-        return it.progress.step == "downloads" && it.progress.file == file;
-      })) {
-    awaited_[file] = now + 60s;
-    return false;
-  }
-  const auto is_away = [&](const models::Part& it) {
-    return std::ranges::count(it.files, file) > 0 && progress_of(it).step == "away";
-  };
-  if (now < awaited_[file] && std::ranges::any_of(order_.plan.parts, is_away)) { return false; }
-  for (const models::Part& part : order_.plan.parts) {
-    if (part.device == host_.config.name) { break; }
-    const std::string step = progress_of(part).step;
-    const bool is_busy = step == "waits" || step == "downloads";
-    if (is_busy && std::ranges::count(part.files, file) > 0) { return false; }
-  }
-  return true;
-}
-
-/// The writer changes first, so that the others answer meanwhile. Those whose memory it may need go
-/// before it, once it has its files: its lenders, and the head of a present split.
-bool Arranger::may_load(const models::Part& part) const {
-  const Instant now = host_.driver.loop().now();
-  if (host_.model.is_loading() || (now > idle_at_ + 500ms && now < idle_at_ + 300s)) {
-    return false;
-  }
-  const std::vector<models::Part>& parts = order_.plan.parts;
+arranging::Situation Arranger::situation() const {
+  const auto jobs = host_.driver.clients().status();
   const std::optional<LendingStatus::Held> lease = host_.lending.status().lease;
-  bool lenders_are_ready = true;
-  bool lenders_are_done = true;
-  for (const models::Part& it : parts) {
-    const std::string step = progress_of(it).step;
-    const bool will_change = step != "done" && step != "owner" && step != "away";
-    if (lease && lease->head == it.device && will_change && part.lent_bytes == 0) { return false; }
-    if (it.lent_bytes == 0 || step == "done") { continue; }
-    lenders_are_done = false;
-    lenders_are_ready = lenders_are_ready && step == "ready";
+  arranging::Situation it{.catalogue = {"embedder"},
+                          .is_loading = host_.model.is_loading(),
+                          .has_jobs = jobs.queue_running + jobs.queue_waiting > 0,
+                          .is_head = host_.model.is_head(),
+                          .lends_to = lease ? lease->head : ""};
+  for (const models::KnownModel& known : models::catalogue()) {
+    it.catalogue.push_back(known.name);
   }
-  if (&part == parts.data()) { return lenders_are_done; }
-  const auto writer = household_.reports().find(parts[0].device);
-  const std::string step = progress_of(parts[0]).step;
-  const bool writes =
-      step == "done" || (step == "owner" && writer->second.facts.model == parts[0].model);
-  const bool makes_room = part.lent_bytes > 0 || host_.model.is_head();
-  return writes || host_.config.has_no_model ||
-         (makes_room && step == "ready" && lenders_are_ready);
+  for (const models::StoredModel& file : store_.models()) {
+    it.own_files.push_back(models::planned_name(file.name));
+  }
+  for (const auto& [model, path] : paths_) {
+    if (platform::status_of(path)) { it.own_files.push_back(model); }
+  }
+  if (const auto pull = host_.pulls.view(); pull && pull->running) {
+    it.download = {.file = pull->model,
+                   .percent = 100 * pull->done / std::max(pull->whole, pull->done + 1)};
+  }
+  if (const std::optional<split::Placement> placed = host_.model.placement().placement) {
+    it.stands_on.emplace();
+    for (const split::Share& share : placed->shares) { it.stands_on->push_back(share.device); }
+  }
+  return it;
 }
 
-/// Returns whether the model stands on all lenders of the order, if this device is to write.
-bool Arranger::has_its_lenders(const models::Part& part) const {
-  const std::optional<split::Placement> placed = host_.model.placement().placement;
-  const auto is_missing = [&](const models::Part& it) {
-    return it.lent_bytes > 0 &&
-           std::ranges::count(placed->shares, it.device, &split::Share::device) == 0;
-  };
-  return &part != order_.plan.parts.data() || !placed ||
-         std::ranges::none_of(order_.plan.parts, is_missing);
-}
-
-void Arranger::follow(const models::Part& part) {
+void Arranger::follow() {
+  if (!follower_.download().empty()) { end_download(); }
   const Instant now = host_.driver.loop().now();
-  const auto status = host_.driver.clients().status();
-  if (status.queue_running + status.queue_waiting == 0) { idle_at_ = now; }
-  if (is_loading_) { return; }
-  const models::Housemate own = report().facts;
-  const bool has_files = fetch(part, own);
-  const bool runs_it =
-      own.model == part.model && (part.guesser.empty() || own.has_guesser) && has_its_lenders(part);
-  if (has_files && (runs_it || has_loaded_)) { return finish(part); }
-  if (has_files) { show("ready", part.model); }
-  // A device without a model does not wait for its further files.
-  const bool begins =
-      own.model.empty() && !part.model.empty() && own.has(part.model) && failed_loads_ == 0;
-  if ((has_files || begins) && may_load(part)) { load(part, own); }
+  const auto action = must_choose_ ? std::nullopt : follower_.next(now, members(), situation());
+  keep_record();
+  if (action && action->what == Follower::Action::What::StopDownload) { host_.pulls.stop(); }
+  if (action && action->what == Follower::Action::What::Load) { load(action->file); }
+  if (action && action->what == Follower::Action::What::Download) {
+    const Result<void> begun = host_.pulls.start(action->file, models::kDiskReserveBytes);
+    if (!begun) {
+      follower_.downloaded(now, Follower::Outcome::Interrupted, begun.error().message);
+    }
+  }
+  const std::string text = progress_text(follower_.progress());
+  if (std::exchange(logged_progress_, text) == text) { return; }
+  const bool has_failed = follower_.progress().step == Step::Failed;
+  spdlog::log(has_failed ? spdlog::level::err : spdlog::level::info, "{}", text);
 }
 
-bool Arranger::fetch(const models::Part& part, const models::Housemate& own) {
-  const Instant now = host_.driver.loop().now();
-  const std::optional<http::PullView> pull = host_.pulls.view();
-  if (pull && pull->running) {
-    show("downloads", pull->model, {}, 100 * pull->done / std::max(pull->whole, pull->done + 1));
-    return false;
-  }
-  if (!std::exchange(pulled_, {}).empty() && pull && (pull->was_stopped || !pull->error.empty())) {
-    retry_at_ = pull->was_stopped ? Instant::never() : now + 60s;
-    show("failed", pull->model, pull->was_stopped ? say("arrange_stopped") : pull->error);
-    // The hub may list a file and then refuse it.
-    must_choose_ = host_.config.has_no_model && order_.plan.is_recommended && !order_.is_named &&
-                   !pull->was_stopped && models::is_refused(store_, pull->model);
-  }
-  if (now < retry_at_) { return false; }
-  std::vector<std::string> files = part.files;
-  files.insert(files.end(), {part.model, part.guesser});  // they may have been removed since
-  std::erase_if(files, [&](const auto& it) { return own.has(it) || !models::find_known(it); });
-  const auto next = std::ranges::find_if(files, [&](const auto& it) { return may_pull(it); });
-  if (next != files.end()) {
-    const Result<void> begun = host_.pulls.start(pulled_ = *next);
-    begun ? show("downloads", *next) : show("failed", *next, begun.error().message);
-  } else if (!files.empty()) {
-    show("waits", files.front());
-  }
-  return files.empty();
+void Arranger::end_download() {
+  using enum Follower::Outcome;
+  const std::string file = follower_.download();
+  const http::PullView pull = host_.pulls.view().value_or(http::PullView());
+  if (pull.model == file && pull.running) { return; }
+  std::uint64_t kept = 0;
+  for (const models::UnfinishedModel& it : store_.unfinished()) { kept += it.bytes; }
+  Follower::Outcome outcome = Interrupted;  // also if its owner has begun another one since
+  if (pull.model == file && kept < pull.done) { outcome = Wasted; }
+  if (pull.model == file && pull.was_stopped) { outcome = Stopped; }
+  if (store_.find(file)) { outcome = Complete; }
+  follower_.downloaded(host_.driver.loop().now(), outcome, pull.error);
+  // The hub may list a file and then refuse it.
+  const Order& order = follower_.order();
+  must_choose_ = host_.config.has_no_model && host_.config.leaves_choice && outcome != Stopped &&
+                 order.plan.is_recommended && !order.is_named && models::is_refused(store_, file);
 }
 
-void Arranger::load(const models::Part& part, const models::Housemate& own) {
-  const bool is_whole = progress_.step == "ready";
-  const auto done = [this, number = order_.number, part, is_whole](const Result<void>& used) {
-    constexpr int kLoadsMax = 3;  // gossip may not have brought the lenders' new offers yet
-    is_loading_ = false;
-    if (number != order_.number) { return; }
-    has_loaded_ = used && is_whole;
-    if (used) { return; }
-    const bool gives_up = ++failed_loads_ >= kLoadsMax;
-    retry_at_ = gives_up ? Instant::never() : host_.driver.loop().now() + 10s;
-    show(gives_up ? "failed" : "ready", part.model, used.error().message);
+void Arranger::load(const std::string& model) {
+  std::string path;
+  for (const models::StoredModel& it : store_.models()) {
+    if (models::planned_name(it.name) == model) { path = it.path; }
+  }
+  if (const auto stored = store_.find(model)) { path = stored->path; }
+  if (paths_.contains(model) && platform::status_of(paths_[model])) { path = paths_[model]; }
+  const auto done = [this](const Result<void>& used) {
+    follower_.loaded(host_.driver.loop().now(), used);
   };
-  std::string path = own.model == part.model ? host_.config.model_path : "";
-  if (path.empty() && !part.model.empty()) {
-    const auto stored = store_.find(part.model);
-    if (!stored) { return done(Error{say("model_not_here", part.model)}); }
-    path = stored->path;
-  }
-  is_loading_ = true;
-  if (is_whole) { show("loads", part.model); }
+  if (path.empty() && !model.empty()) { return done(Error{say("model_not_here", model)}); }
   host_.use_model(path, done);
-}
-
-/// A lender takes its former model back if the split does not come about.
-void Arranger::finish(const models::Part& part) {
-  show("done");
-  const std::string writer = part.lent_bytes > 0 ? progress_of(order_.plan.parts[0]).step : "done";
-  if (writer == "done") {
-    order_.is_done = true;
-    keep_order();
-  } else if ((writer == "failed" || writer == "away") && former_path_ != host_.config.model_path &&
-             !former_path_.empty()) {
-    has_loaded_ = false;
-    is_loading_ = true;
-    host_.use_model(former_path_, [this](const Result<void>& /*used*/) { is_loading_ = false; });
-  }
 }
 
 }  // namespace murmur::daemon

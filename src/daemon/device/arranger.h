@@ -13,13 +13,14 @@
 #include "daemon/device/household.h"
 #include "daemon/device/model_pull.h"
 #include "daemon/driver/node_driver.h"
+#include "models/elsewhere.h"
 #include "models/store.h"
+#include "node/arranging/follower.h"
 
 namespace murmur::daemon {
 
-/// Offers arrangements, and brings this device to its part in the chosen one. No member leads that:
-/// each stores the order and watches the others, so any of them may sleep or be killed meanwhile.
-/// Call it on the node's thread.
+/// Offers arrangements (models::Planner), and carries out this device's part in the chosen one
+/// (arranging::Follower). Call it on the node's thread.
 class Arranger {
  public:
   /// The parts of the node, which must outlive it.
@@ -31,7 +32,8 @@ class Arranger {
     ModelPull& pulls;
     /// Loads a file as the node's own model; with an empty path, none.
     std::function<void(std::string path, std::function<void(Result<void>)> done)> use_model;
-    std::function<void()> keep_config;  ///< for the next start
+    std::function<void()> keep_config;          ///< for the next start
+    std::function<std::uint64_t()> room_bytes;  ///< in place of all loaded models
   };
 
   /// Requires that the node has entered its cluster.
@@ -47,68 +49,72 @@ class Arranger {
   [[nodiscard]] Sentence why_no_model() const;
   /// Implements http::DeviceService::arrange().
   void serve(http::ArrangeRequest request, http::OnArranged done);
-  /// Replaces the advice for members if the planner knows the household's best model.
+  /// Says what would let each member add more.
   void advise(http::ClusterView& view) const;
 
  private:
-  /// Says whose models a plan may change.
-  enum class Reach : std::uint8_t { Nobody, ThoseWhoLeftTheChoice, All };
+  /// Says whose models a plan may change, and what it may use.
+  enum class Purpose : std::uint8_t {
+    Present,     ///< it changes nothing
+    Auto,        ///< only those who have left the choice, with small downloads
+    FirstOffer,  ///< the same devices; the owner sees it, so also the models of other programs
+    Offer,       ///< the same for all devices
+    Suggestion,  ///< all devices; others than the owner may see it
+    Copy,        ///< the same, and each device may copy the others' models
+  };
 
   [[nodiscard]] HousemateReport report();
   /// With `wanted`, it also plans with that model if the hub has refused it.
-  [[nodiscard]] models::Planner planner(Reach reach, const std::string& wanted = {}) const;
+  [[nodiscard]] models::Planner planner(Purpose purpose, const std::string& wanted = {}) const;
+  [[nodiscard]] std::uint64_t unasked_download_max(const models::Housemate& member) const;
+  /// Returns those of `own_models_` that a plan may use or name.
+  [[nodiscard]] std::vector<models::FoundModel> own_models(Purpose purpose) const;
+  [[nodiscard]] boost::asio::awaitable<void> look_for_own_models(Purpose purpose);
   /// Asks the hub about the downloads of the offers, or only of the recommended one, until the
   /// answers change nothing more.
-  [[nodiscard]] boost::asio::awaitable<void> confirm_offers(Reach reach, std::string language,
+  [[nodiscard]] boost::asio::awaitable<void> confirm_offers(Purpose purpose, std::string languages,
                                                             bool only_recommended);
   [[nodiscard]] bool is_measuring() const;
-  [[nodiscard]] ArrangementsView view(Reach reach, const std::string& language) const;
-  [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan) const;
+  /// Returns those of the last order, and this device's.
+  [[nodiscard]] std::string household_languages() const;
+  [[nodiscard]] ArrangementsView view(Purpose purpose, const std::string& languages);
+  [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan);
   [[nodiscard]] boost::asio::awaitable<void> answer(http::ArrangeRequest request,
                                                     http::OnArranged done);
-  [[nodiscard]] boost::asio::awaitable<std::optional<models::Arrangement>> first_recommendation();
-  void choose(models::Arrangement plan, bool is_named = false);
-  void hear(const std::string& order);
-  void adopt(ArrangementOrder order);
-  void keep_order();
-
-  [[nodiscard]] boost::asio::awaitable<void> watch();
+  [[nodiscard]] Result<void> take(const http::ArrangeRequest& request, Purpose purpose);
+  [[nodiscard]] boost::asio::awaitable<std::optional<models::Arrangement>> first_recommendation(
+      Purpose purpose);
   void suggest();
-  [[nodiscard]] const models::Part* own_part() const;
-  [[nodiscard]] PartProgress progress_of(const models::Part& part) const;
-  void follow(const models::Part& part);
-  /// Begins the next download if it may. Returns whether the part can be loaded.
-  [[nodiscard]] bool fetch(const models::Part& part, const models::Housemate& own);
-  void load(const models::Part& part, const models::Housemate& own);
-  void finish(const models::Part& part);
-  [[nodiscard]] bool may_pull(const std::string& file);
-  [[nodiscard]] bool has_its_lenders(const models::Part& part) const;
-  [[nodiscard]] bool may_load(const models::Part& part) const;
-  void show(std::string step, std::string file = {}, Sentence error = {},
-            std::uint64_t percent = 0);
+
+  void choose(models::Arrangement plan, const std::string& languages, bool is_named = false);
+  void hear(const std::string& order);
+  void keep_record();
+  [[nodiscard]] arranging::Members members();
+  [[nodiscard]] boost::asio::awaitable<void> watch();
+  [[nodiscard]] arranging::Situation situation() const;
+  void follow();
+  void end_download();
+  void load(const std::string& model);
 
   Host host_;
-  std::string order_path_;
+  std::string record_path_;
   models::Store store_{models_folder(host_.config)};
-  Instant ask_hub_at_;  // a silent one is left alone for a while
-  ArrangementOrder order_;
-  PartProgress progress_;
+  arranging::Follower follower_;
+  std::string kept_record_;
+  std::string logged_progress_;
+  Instant ask_hub_at_;        // a silent one is left alone for a while
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
   bool nothing_fits_ = false;
-  std::string pulled_;      // the file of the pull that it has begun
   bool is_asking_ = false;  // at the terminal, until the node has started
-  bool is_loading_ = false;
-  bool has_loaded_ = false;  // its whole part
-  int failed_loads_ = 0;
-  Instant retry_at_;
-  std::map<std::string, Instant> awaited_;  // files that a member has begun, and until when
-  Instant idle_at_;                         // when it last had no job
-  std::string former_path_;                 // of the model before this order
-  bool knows_present_ = false;
+  std::vector<models::FoundModel> own_models_;
+  std::string described_path_;                 // of the running model
+  std::optional<models::KnownModel> figures_;  // of that
+  std::map<std::string, std::string> paths_;   // of models that may lie outside the folder
   std::optional<models::Arrangement> suggestion_;
+  std::map<std::string, std::string> copy_from_;  // by the device that would gain
   Household household_;
   net::TaskGroup tasks_;
-  boost::asio::thread_pool asker_{1};  // of the hub
+  boost::asio::thread_pool helper_{1};  // asks the hub, and reads files
 };
 
 }  // namespace murmur::daemon

@@ -142,7 +142,9 @@ ModelRoom DeviceControl::room() {
   if (lending_ == nullptr) { return room; }
   for (const LivingMember& it : lending_->members()) {
     if (!it.meta.memory.lending.lends || !it.may_see_prompts || it.is_suspect) { continue; }
-    room.lenders.emplace_back(housemate_of(it, room.device.speeds)).model.clear();
+    models::Housemate& lender = room.lenders.emplace_back(housemate_of(it, room.device.speeds));
+    lender.model.clear();
+    lender.own_models.clear();
   }
   return room;
 }

@@ -21,7 +21,7 @@
 #include "engine/remote_engine.h"
 #include "engine/script.h"
 #include "engine/scripted_engine.h"
-#include "models/catalogue.h"
+#include "models/advice.h"
 #include "models/names.h"
 #include "models/store.h"
 #include "net/asio.h"
@@ -161,7 +161,7 @@ Result<std::unique_ptr<EngineHost>> host_script(asio::any_io_executor executor,
 /// Sets the paths of the small model and of the MTP head. The files' contents say what they are.
 void find_guessers(const NodeConfig& config, const engine::GgufSummary& model,
                    engine::EngineConfig& engine) {
-  const bool has_mtp = engine::architecture_of(model.architecture).has_mtp;
+  const bool has_mtp = engine::architecture_of(model.architecture, false).has_mtp;
   const auto is_head = [&](const std::string& path) {
     const auto file = engine::check_gguf(path);
     return file && file->architecture == model.architecture + "-assistant" &&
@@ -178,14 +178,8 @@ void find_guessers(const NodeConfig& config, const engine::GgufSummary& model,
     (is_head(config.guesser) ? engine.mtp_path : engine.guesser_path) = config.guesser;
     return;
   }
-  std::string_view relative = models::guesser_for(models::base_name(config.model_path));
-  for (const models::KnownModel& it : models::catalogue()) {
-    const models::Dimensions& sizes = it.dimensions;
-    if (sizes.architecture == model.architecture && sizes.layers == model.layers &&
-        sizes.width == model.width && sizes.vocabulary == engine::shape_of(model).vocabulary) {
-      relative = models::guesser_for(it.name);
-    }
-  }
+  const auto figures = models::figures_of(config.model_path);
+  const std::string relative = figures ? models::judged(*figures).guesser : "";
   const models::Store store(models_folder(config));
   if (const auto stored = store.find(relative)) { engine.guesser_path = stored->path; }
   for (const models::StoredModel& it : store.models()) {

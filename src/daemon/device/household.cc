@@ -51,20 +51,25 @@ models::Housemate housemate_of(const LivingMember& member, const split::Speeds& 
   const membership::LendingFacts& lends = meta.memory.lending;
   const models::KnownModel* const known = models::known_like(meta.model);
   const std::uint64_t offer = std::max(lends.offer_bytes, lends.lease ? lends.lease->bytes : 0);
-  const std::uint64_t shown = known != nullptr ? known->file_bytes * meta.decode_tokens_per_s : 0;
+  std::vector<models::KnownModel> unlisted;
+  if (known == nullptr && meta.parameters > 0) {
+    unlisted.push_back(models::figures_by_size(meta.model, meta.parameters));
+  }
+  const models::KnownModel* const model = unlisted.empty() ? known : unlisted.data();
+  const std::uint64_t shown = model != nullptr ? model->file_bytes * meta.decode_tokens_per_s : 0;
   const std::uint64_t speed = lends.bytes_per_s > 0 ? lends.bytes_per_s : shown;
   const bool on_gpu = meta.has_feature(membership::kOnGpu);
   const std::uint64_t memory = std::max(meta.device.memory_bytes, offer);
-  return {
-      .device = {member.member.name, memory, speed > 0 ? speeds_like(own, speed) : own,
-                 kHomeRoundTripS},
-      .lendable_bytes = offer > 0 ? memory : 0,
-      .lend_limit = offer,
-      .helps = meta.guessing >= membership::Guessing::Gives && !on_gpu,
-      .keeps_model = true,
-      .model = known != nullptr ? std::string(known->name) : meta.model,
-      .has_guesser = meta.guessing == membership::Guessing::HasSmallModel,
-      .stored = {known != nullptr && meta.offered_mebibytes > 0 ? std::string(known->name) : ""}};
+  return {.device = {member.member.name, memory, speed > 0 ? speeds_like(own, speed) : own,
+                     kHomeRoundTripS},
+          .lendable_bytes = offer > 0 ? memory : 0,
+          .lend_limit = offer,
+          .helps = meta.guessing >= membership::Guessing::Gives && !on_gpu,
+          .keeps_model = true,
+          .model = models::planned_name(meta.model),
+          .has_guesser = meta.guessing == membership::Guessing::HasSmallModel,
+          .stored = {known != nullptr && meta.offered_mebibytes > 0 ? known->name : ""},
+          .own_models = unlisted};
 }
 
 Household::Household(CoreLoop& loop, NodeLending& lending, bool works_alone, Self self)
@@ -105,7 +110,7 @@ asio::awaitable<void> Household::survey() {
     if (awake.contains(name)) { continue; }
     report.is_measuring = false;
     report.is_asleep = true;
-    if (report.progress.step != "done") { report.progress = {name, "away"}; }
+    if (report.progress.step != Step::Done) { report.progress = {name, Step::Away}; }
   }
   asio::steady_timer pause(loop_.executor());
   for (const Instant end = loop_.now() + 2s; !asked_.empty() && loop_.now() < end;) {
@@ -135,7 +140,7 @@ asio::awaitable<void> Household::ask(LivingMember member) {
     const auto known = reports_.find(name);
     if (known != reports_.end() && !known->second.order.empty()) {
       known->second.is_measuring = false;
-      known->second.progress = {name, "away"};
+      known->second.progress = {name, Step::Away};
     }
     co_return;
   }

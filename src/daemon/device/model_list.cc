@@ -47,7 +47,7 @@ std::vector<http::AdviceView> advice_views(const models::Store& store, const Mod
     http::AdviceView it{"",
                         own ? listed_as.at(model) : "",
                         lent && lent->is_split() ? listed_as.at(lent->model) : "",
-                        std::string(models::guesser_for(model)),
+                        own ? models::find_known(model)->guesser : "",
                         least,
                         most};
     if (views.empty() || it != views.front()) { views.emplace_back(it).language = language; }
@@ -65,6 +65,10 @@ models::Housemate housemate_with(const models::Store& store, split::Device devic
   it.refuses_guesses = !platform::has_avx2();  // other kernels round by the size of a step
   // The plan that an unfinished download belongs to must still fit.
   for (const models::UnfinishedModel& part : store.unfinished()) { it.disk_bytes += part.bytes; }
+  it.disk_bytes -= std::min(it.disk_bytes, models::kDiskReserveBytes);
+  for (const models::KnownModel& known : models::catalogue()) {
+    if (known.is_newer) { it.newer_models.push_back(known.name); }
+  }
   for (const models::StoredModel& file : store.models()) {
     for (const models::KnownModel& known : models::catalogue()) {
       if (is_known(file, known)) { it.stored.emplace_back(known.name); }

@@ -45,7 +45,7 @@ Sentence ModelPull::progress() const {
              share + (pull_->converts ? " converted" : " of " + rounded_up_size(it.whole)));
 }
 
-Result<void> ModelPull::start(const std::string& name) {
+Result<void> ModelPull::start(const std::string& name, std::uint64_t reserve_bytes) {
   if (pull_ != nullptr && pull_->view.running) {
     return Error{say("still_pulling", pull_->view.model)};
   }
@@ -55,7 +55,7 @@ Result<void> ModelPull::start(const std::string& name) {
   if (!hub) { return hub.error(); }
 
   launch(name, [request = models::PullRequest{*what, {}}, hub = *hub,
-                store = models::Store(folder_)](const models::PullWatch& watch) {
+                store = models::Store(folder_, reserve_bytes)](const models::PullWatch& watch) {
     const auto log = [](const std::string& line) { spdlog::info("{}", line); };
     const auto pulled = models::pull(request, hub, store, {log, watch});
     return pulled ? Sentence() : pulled.error().message;

@@ -478,8 +478,12 @@ asio::awaitable<void> ModelTable::load(Entry& entry, Order order) {
     constexpr std::uint64_t kTightBytes = 256U << 20U;
     if (order.room_bytes < entry.use.bytes + kTightBytes) { guest->config.prompt_cache_mib = 0; }
     if (entry.searches() > 0) { guest->config.gpu = "off"; }  // a search is small
-    if (auto& card = guest->config.card; card && own().use.is_fixed) {
-      card->bytes -= std::min(card->bytes, own().card_bytes);
+    if (auto& card = guest->config.card) {
+      const std::uint64_t taken = own().use.is_fixed ? own().card_bytes : 0;
+      card->bytes -= std::min(card->bytes, taken);
+      if (auto& limit = guest->config.gpu_memory_bytes) { *limit -= std::min(*limit, taken); }
+      // A game may have ended since the card's free memory was measured.
+      guest->config.is_gpu_measured = guest->source.offer.memory_bytes <= card->bytes;
     }
   }
   const auto is_aborted = [&] { return residence_.phase(entry.key) != Residence::Phase::Loading; };

@@ -47,6 +47,8 @@ class ModelTable {
   [[nodiscard]] boost::asio::awaitable<Result<void>> use_as_own(std::string path);
   /// Returns the memory that its models need although the system counts it as free.
   [[nodiscard]] std::uint64_t reserved_bytes() const;
+  /// Returns the memory for all models together, with that of the loaded ones.
+  [[nodiscard]] std::uint64_t room_bytes() const;
   /// Unloads the own model if it is idle. The next job loads it again.
   void rest();
   [[nodiscard]] boost::asio::awaitable<void> stop();
@@ -62,7 +64,6 @@ class ModelTable {
   void describe(const Entry& entry, wire::ModelOffer& offer) const;
   [[nodiscard]] std::string metrics() const;
   [[nodiscard]] std::uint64_t planned_bytes(const Entry& entry) const;
-  [[nodiscard]] std::uint64_t room_bytes() const;
   /// Looks at the entry's file and memory, and then calls note().
   void measure(Entry& entry);
   /// Tells the Residence of the entry's jobs.

@@ -531,8 +531,9 @@ class NodeProcess {
     tasks_.spawn(sharing_->run());
     const auto use = device_functions().use_model;
     const auto keep = [this] { note_start(LastStart::of(config_)); };
+    const auto room = [this] { return named_.table().room_bytes(); };
     device_.arrange_through(arranger_.emplace(
-        Arranger::Host{config_, driver_, *lending_, model_, device_.pulls(), use, keep},
+        Arranger::Host{config_, driver_, *lending_, model_, device_.pulls(), use, keep, room},
         cluster_->data_folder()));
     link.advise_with([this](http::ClusterView& view) { arranger_->advise(view); });
     watch_.emplace(io_.get_executor(), config_.name, *cluster_, link, driver_.admin(),

@@ -49,19 +49,23 @@ std::vector<Manifest> shared_manifests(const Store& store, std::string_view sour
   return manifests;
 }
 
-bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted) {
+bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha256) {
   constexpr std::uint64_t kPieceBytes = 1U << 20U;
+  const auto file = SharedFile::open(path, bytes);
+  if (!file) { return false; }
+  crypto::Sha256 hash;
+  for (std::uint64_t offset = 0; offset < bytes;) {
+    const auto piece = file->read(offset, std::min(kPieceBytes, bytes - offset));
+    if (!piece) { return false; }
+    hash.add(*piece);
+    offset += piece->size();
+  }
+  return to_hex(hash.finish()) == sha256;
+}
+
+bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted) {
   return std::ranges::equal(here.files, wanted.files, [&](const auto& own, const auto& other) {
-    const auto file = SharedFile::open(store.path_of(own.name), other.bytes);
-    if (!file) { return false; }
-    crypto::Sha256 hash;
-    for (std::uint64_t offset = 0; offset < other.bytes;) {
-      const auto piece = file->read(offset, std::min(kPieceBytes, other.bytes - offset));
-      if (!piece) { return false; }
-      hash.add(*piece);
-      offset += piece->size();
-    }
-    return to_hex(hash.finish()) == other.sha256;
+    return has_hash(store.path_of(own.name), other.bytes, other.sha256);
   });
 }
 

@@ -44,17 +44,24 @@ double offered_load(std::uint32_t layers, std::uint32_t fan_out, double arrival_
 namespace {
 
 constexpr double kJobWeight = 0.1;  // of the newest job: about the last twenty count
-constexpr std::uint32_t kTokensMin = 8;
+constexpr std::uint32_t kReadTokensMin = 32;
+constexpr std::uint32_t kWrittenTokensMin = 8;
 constexpr Duration kLately = std::chrono::seconds(2);
 constexpr double kBreak = 2;
 
 void blend(double& average, std::uint32_t tokens, Duration time) {
-  if (tokens < kTokensMin || time <= Duration::zero()) { return; }
+  if (time <= Duration::zero()) { return; }
   const double speed = tokens / to_seconds(time);
   average = average == 0 ? speed : (1 - kJobWeight) * average + kJobWeight * speed;
 }
 
 }  // namespace
+
+void TokenSpeeds::begin() {
+  decode_before_ = decode_;
+  tokens_lately_ = 0;
+  time_lately_ = Duration::zero();
+}
 
 void TokenSpeeds::wrote(std::uint32_t tokens, Duration time) {
   tokens_lately_ += tokens;
@@ -68,9 +75,12 @@ void TokenSpeeds::wrote(std::uint32_t tokens, Duration time) {
 
 void TokenSpeeds::record(std::uint32_t prompt_tokens, Duration prefill_time,
                          std::uint32_t completion_tokens, Duration decode_time) {
-  blend(prefill_, prompt_tokens, prefill_time);
-  // The first token counts as part of the prefill.
-  blend(decode_, completion_tokens > 0 ? completion_tokens - 1 : 0, decode_time);
+  if (prompt_tokens >= kReadTokensMin) { blend(prefill_, prompt_tokens, prefill_time); }
+  if (completion_tokens > kWrittenTokensMin) {  // the first token is part of the prefill
+    blend(decode_, completion_tokens - 1, decode_time);
+    decode_before_ = decode_;
+  }
+  decode_ = decode_before_;
   best_decode_ = std::max(best_decode_, decode_);
 }
 

@@ -62,11 +62,14 @@ class ServiceTimes {
 /// while the job still runs.
 class TokenSpeeds {
  public:
+  /// Records that a job has written its first token.
+  void begin();
   /// Records that a running job wrote its next `tokens` in `time`.
   void wrote(std::uint32_t tokens, Duration time);
 
   /// Records a finished job: what it read before its first token, and what it wrote after it.
-  /// Ignores either part if it is too short, because its time is then mostly overhead.
+  /// Ignores either part if it is too short, because its time is then mostly overhead. What wrote()
+  /// has concluded from such a job is taken back.
   void record(std::uint32_t prompt_tokens, Duration prefill_time, std::uint32_t completion_tokens,
               Duration decode_time);
 
@@ -80,7 +83,8 @@ class TokenSpeeds {
  private:
   double prefill_ = 0;
   double decode_ = 0;
-  double best_decode_ = 0;  // at the end of a job
+  double best_decode_ = 0;    // at the end of a job
+  double decode_before_ = 0;  // the job that began last
   std::uint32_t tokens_lately_ = 0;
   Duration time_lately_{0};
 };

@@ -54,6 +54,26 @@ TEST(TokenSpeeds, IgnoreSmallChangesWhileAJobRuns) {
   EXPECT_DOUBLE_EQ(speeds.decode(), 100);
 }
 
+TEST(TokenSpeeds, AStallInAVeryShortAnswerDoesNotLast) {
+  TokenSpeeds speeds;
+  speeds.record(100, 1s, 81, 10s);
+  speeds.begin();
+  speeds.wrote(2, 2s);
+  EXPECT_DOUBLE_EQ(speeds.decode(), 1);
+  speeds.record(20, 1s, 3, 2s);
+  EXPECT_DOUBLE_EQ(speeds.decode(), 8);
+  EXPECT_DOUBLE_EQ(speeds.prefill(), 100);
+}
+
+TEST(TokenSpeeds, ShortAnswersDoNotAddUpToAMeasurement) {
+  TokenSpeeds speeds;
+  for (int answer = 0; answer < 5; ++answer) {
+    speeds.begin();
+    speeds.wrote(1, 1s);
+    EXPECT_EQ(speeds.decode(), 0);
+  }
+}
+
 TEST(TokenSpeeds, IgnoreJobsThatAreTooShort) {
   TokenSpeeds speeds;
   speeds.record(3, 1s, 2, 1s);

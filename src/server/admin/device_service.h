@@ -117,6 +117,7 @@ struct ArrangeRequest {
   /// to the cluster.
   bool is_first = false;
   std::string model = {};  ///< to apply; empty: only look
+  bool cancels = false;    ///< the order that is under way
 };
 using OnArranged = std::function<void(Result<std::string> json)>;
 

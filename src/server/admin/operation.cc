@@ -359,10 +359,13 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
         link_response(Result<std::string>(boost::system::in_place_value, device.phone_link())));
   }
   const auto name = only_field(request.body, "model");
-  if (endpoint == Endpoint::Arrange && (name || request.method != "POST")) {
+  openai::JsonReader body(request.body, {.depth = 2, .values = 8});
+  const bool is_post = request.method == "POST";
+  const bool cancels = is_post && body.root()["cancel"].boolean().value_or(false);
+  if (endpoint == Endpoint::Arrange && (name || cancels || !is_post)) {
     const ArrangeRequest wish{query_value(request.query, "language"),
                               query_value(request.query, "first") == "true",
-                              request.method == "POST" ? *name : ""};
+                              is_post && !cancels ? *name : "", cancels};
     return device.arrange(wish, [weak = std::weak_ptr(out)](const Result<std::string>& json) {
       if (const auto box = weak.lock()) {
         box->end(json ? Response{.body = *json} : response_to(json.error()));

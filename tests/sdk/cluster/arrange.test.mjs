@@ -71,7 +71,7 @@ test('without an answer it starts as before, and keeps its own choice', async (t
   assert.match((await health(desk)).model, /^qwen2.5-0.5b/);
   const { code, stdout } = await arrange(desk, 'best');
   assert.equal(code, 0);
-  assert.match(stdout, /murmur up --model smollm2-360m-instruct\n.*needs its owner's command/s);
+  assert.match(stdout, /murmur up --model smollm2-360m-instruct\b.*needs its owner's command/s);
   assert.match((await health(desk)).model, /^qwen2.5-0.5b/);
   assert.match((await arrange(desk, 'gpt-9')).stderr, /gpt-9 is not in the catalogue/);
 });
@@ -194,6 +194,34 @@ test('a change outlasts a failed download, a sleeper and a kill, deleting nothin
   for (const { data } of [desk, laptop]) {
     assert.ok(readdirSync(join(data, 'models')).includes(`${small}-q8_0.gguf`));
   }
+});
+
+test('an order waits for an owner, repeats her limits, and can be cancelled', async (t) => {
+  const hub = await hubWith(t, small);
+  const limits = ['--memory', '3000M', '--ctx', '2048', '--gpu', 'off'];
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', small, ...limits]);
+  const pi = await gossipNode(t, 'pi', ['join', desk.token], ['--model', 'auto', '--memory', '1G']);
+  await runs(pi, small);
+  process.env.MURMUR_CATALOGUE = 'smollm2';
+  const attic = await gossipNode(
+    t,
+    'attic',
+    ['join', desk.token],
+    ['--model', 'none', '--memory', '1M'],
+  );
+  await logged(attic, /desk/);
+  const { stdout } = await arrange(attic, 'smollm2:1.7b');
+  assert.match(
+    stdout,
+    /--model smollm2-1.7b-instruct --memory 3000M --threads 1 --ctx 2048 --gpu off/,
+  );
+  assert.match((await arrange(pi)).stdout, /desk needs its owner's command.*cancel ends/s);
+
+  assert.equal((await arrange(pi, 'cancel')).code, 0);
+  const isOver = async () => JSON.parse((await arrange(desk, '--json')).stdout).chosen === null;
+  await eventually(isOver, 'the order has ended');
+  assert.equal(hub.loads.length, 1);
+  await runs(pi, small);
 });
 
 test('a device on which nothing fits goes on when a lender comes', async (t) => {

@@ -110,6 +110,22 @@ export const families = {
     sizes: { 'shortconv.l_cache': 3, 'attention.head_count_kv': [0, 1] },
     ends: { token_embd_norm: [width] },
   },
+  lfm3: {
+    template: 'LFM3',
+    layers: [
+      { ...feeding, ffn_norm: [width], ...convolution },
+      { ...normedLayer, attn_gate: [width, 1] },
+    ],
+    sizes: {
+      ...{
+        'shortconv.l_cache': 3,
+        'attention.head_count_kv': [0, 1],
+        'rope.freq_base_swa': 1e4 + 0.5,
+      },
+      ...{ 'attention.sliding_window': 128, 'attention.sliding_window_pattern': [false, true] },
+    },
+  },
+  'k2-horizon': { template: 'IFM-K2-Horizon', layers: [llamaLayer, llamaLayer] },
   // llama.cpp ships no template of Gemma 3, whose turns are those of Gemma 2.
   gemma3: {
     template: 'google-gemma-2-2b-it',
@@ -142,17 +158,28 @@ for (const [dense, more] of [['qwen3'], ['qwen35', sharedExpert]]) {
     sizes: { ...sizes, expert_count: 8, expert_used_count: 2, expert_feed_forward_length: width },
   };
 }
+const gemmaExperts = { ...experts, 'ffn_gate_inp.scale': [width], pre_ffw_norm_2: [width] };
+Object.assign(gemmaExperts, { post_ffw_norm_1: [width], post_ffw_norm_2: [width] });
+families.gemma4moe = {
+  ...families.gemma4,
+  written: 'gemma4',
+  layers: families.gemma4.layers.map((it) => ({ ...it, ...gemmaExperts })),
+  sizes: {
+    ...families.gemma4.sizes,
+    ...{ expert_count: 8, expert_used_count: 2, expert_feed_forward_length: width },
+  },
+};
 
 function tensorOf(name, shape) {
   const values = randomWeights(name, shape);
-  if (/norm$|freqs$|ln\d?$/.test(name)) values.fill(1);
+  if (/norm(_\d)?$|freqs$|ln\d?$|\.scale$/.test(name)) values.fill(1);
   if (name.endsWith('ssm_a')) values.fill(-0.01);
   // Every token has a large first number, for which the output layer favours the letters.
   for (let row = 0; row < shape[1]; row += 1) {
     if (name === 'token_embd') values[row * width] = 8;
     if (name === 'output') values[row * width] = row >= 97 && row <= 122 ? 4 : 0;
   }
-  return [/ssm_a$|bias$|break$/.test(name) ? name : `${name}.weight`, shape, values];
+  return [/ssm_a$|bias$|break$|\.scale$/.test(name) ? name : `${name}.weight`, shape, values];
 }
 
 export const prefixed = (prefix, object) =>
@@ -165,6 +192,7 @@ function deepened(architecture) {
   const thrice = (it) => (it.length === 2 ? [...it, ...it, ...it] : it);
   const entries = Object.entries(sizes).map(([key, value]) => [key, thrice(value)]);
   const deep = { ...rest, layers: thrice(layers), sizes: Object.fromEntries(entries) };
+  if (architecture === 'lfm3') deep.sizes['attention.sliding_window_pattern'][3] = false;
   if (architecture !== 'gemma4') return deep;
   const input = { inp_gate: square, proj: square, post_norm: [width] };
   deep.layers = deep.layers.map((it) => ({ ...it, ...input }));
@@ -187,6 +215,7 @@ const withoutClock = (jinja) =>
 export function familyModel(t, architecture, metadata = {}, { isDeep = false, edit } = {}) {
   const family = isDeep ? deepened(architecture) : families[architecture];
   const { template, layers, sizes, ends = { output_norm: [width] } } = family;
+  const { written = architecture } = family;
   const cache = readFileSync(join(buildDir, 'CMakeCache.txt'), 'utf8');
   const [, source] = cache.match(/^MURMUR_LLAMA_CPP_DIR:\w+=(.*)$/m);
   const jinja = readFileSync(join(source, 'models', 'templates', `${template}.jinja`), 'utf8');
@@ -199,8 +228,8 @@ export function familyModel(t, architecture, metadata = {}, { isDeep = false, ed
   const table = [width, tokens.length];
   const blocks = layers.map((layer, i) => prefixed(`blk.${i}`, layer));
   const all = {
-    'general.architecture': architecture,
-    ...prefixed(architecture, {
+    'general.architecture': written,
+    ...prefixed(written, {
       ...{ block_count: layers.length, context_length: 32768, embedding_length: width },
       ...{ feed_forward_length: width, 'attention.head_count': 1, 'attention.head_count_kv': 1 },
       ...{ 'attention.layer_norm_rms_epsilon': 1e-6, ...sizes },

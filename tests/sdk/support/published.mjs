@@ -35,7 +35,7 @@ function randomBlocks(name, shape, type) {
 function typeOf(architecture, name) {
   const isTable = /^(token_embd|output)\./.test(name);
   if (name.startsWith('per_layer_model_proj')) return 'BF16';
-  if (architecture === 'gemma4') return isTable ? 'Q8_0' : 'Q4_0';
+  if (architecture.startsWith('gemma4')) return isTable ? 'Q8_0' : 'Q4_0';
   // The smallest models of these are not a multiple of 256 wide.
   if (/qwen2|gemma3/.test(architecture) && !/ffn_down/.test(name)) return isTable ? 'Q8_0' : 'Q5_0';
   if (/ssm_(alpha|beta)|shexp/.test(name)) return 'Q8_0';
@@ -66,7 +66,7 @@ export function publishedModel(t, architecture, { isSmall = false } = {}) {
         tensors[i][2].fill(0, 0, 97 * row).fill(0, 105 * row);
       }
       // Gemma 4 does not scale its scores.
-      if (architecture === 'gemma4' && name.includes('q_norm')) tensors[i][2].fill(1 / 16);
+      if (architecture.startsWith('gemma4') && name.includes('q_norm')) tensors[i][2].fill(1 / 16);
     });
   };
   return familyModel(t, architecture, {}, { isDeep: !isSmall, edit });

@@ -1,11 +1,11 @@
 // The ways to use the household's devices, with a picture of who does what in each.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
-import { type Failure, failureOf } from '../coded.ts';
+import { type Coded, type Failure, failureOf } from '../coded.ts';
 import { spoken, words } from '../language.ts';
 import { gigabytes } from '../models/models.ts';
 import { change, look } from '../node.ts';
-import { Alert } from '../saying.tsx';
+import { Alert, say } from '../saying.tsx';
 import { seen } from '../visible.ts';
 import { nameOf } from './cluster.ts';
 
@@ -25,6 +25,8 @@ interface Arrangement {
   page_s: number;
   ten_pages_s: number;
   download_bytes: number;
+  first_model: string;
+  first_download_bytes: number;
   parts: Part[];
 }
 
@@ -33,6 +35,8 @@ interface Arrangements {
   present: Arrangement | null;
   offers: Arrangement[];
   progress: { device: string; step: string; file: string; percent: number; error: string }[];
+  reason_coded?: Coded;
+  own_models: { model: string; label: string; tokens_per_s: number; obstacle: string }[];
 }
 
 const wordsPerToken = 0.75;
@@ -47,6 +51,15 @@ function Picture({ plan }: { plan: Arrangement }) {
         {plan.ten_pages_s >= 6 && w.arrangedTenPages((plan.ten_pages_s / 60).toFixed(1))}{' '}
         {plan.download_bytes > 0 && w.arrangedDownload(w.size(gigabytes(plan.download_bytes)))}
       </p>
+      {plan.first_model && (
+        <p>
+          {w.firstModel(
+            plan.first_model,
+            plan.model,
+            w.size(gigabytes(plan.download_bytes - plan.first_download_bytes)),
+          )}
+        </p>
+      )}
       <div class="roles">
         {plan.parts.map((part) => (
           <div key={part.device}>
@@ -114,8 +127,9 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   }, [isFirst, offers.length]);
   if (lost) return isFirst ? null : <Alert failure={lost} />;
   if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
-  const take = (model: string) =>
-    attempt(async () => setView((await change(path, { model })) as Arrangements));
+  const send = (body: object) =>
+    attempt(async () => setView((await change(path, body)) as Arrangements));
+  const take = (model: string) => send({ model });
   const title = (plan: Arrangement, index: number) => {
     if (plan.recommended) return w.arrangedRecommended;
     if (index === offers.length - 1) return w.arrangedBest;
@@ -123,7 +137,14 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   };
   return (
     <>
-      {view.progress.some((it) => it.step !== 'done') && <Progress steps={view.progress} />}
+      {view.progress.some((it) => it.step !== 'done') && (
+        <>
+          <Progress steps={view.progress} />
+          <button disabled={isBusy} onClick={() => void send({ cancel: true })}>
+            {w.cancelArrangement}
+          </button>
+        </>
+      )}
       <Alert failure={failure} />
       {offers.length === 0 && <p>{w.nothingFits}</p>}
       <div class="cards arrangements">
@@ -137,6 +158,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
           <section class="card" key={plan.model}>
             <h3>{title(plan, index)(plan.model)}</h3>
             <Picture plan={plan} />
+            {plan.recommended && view.reason_coded && <p>{say(view.reason_coded)}</p>}
             {isFirst && <p>{w.leavesChoice}</p>}
             <button ref={button} disabled={isBusy} onClick={() => void take(plan.model)}>
               {w.takeArrangement}
@@ -144,6 +166,18 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
           </section>
         ))}
       </div>
+      {view.own_models.length > 0 && <h3>{w.ownModels}</h3>}
+      {view.own_models.map(({ model, label, tokens_per_s: speed, obstacle }) => (
+        <p key={label}>
+          {speed > 0 ? (
+            <button disabled={isBusy} onClick={() => void take(model)}>
+              {w.useOwnModel(label, (speed * wordsPerToken).toFixed(1))}
+            </button>
+          ) : (
+            `${w.cannotRun(label)} ${obstacle}`
+          )}
+        </p>
+      ))}
     </>
   );
 }

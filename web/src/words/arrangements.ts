@@ -18,6 +18,12 @@ export const en = {
   startItWith: 'Its owner must start it with',
   leavesChoice: 'This leaves the model of this device to the cluster, until you choose one below.',
   takeArrangement: 'Take it',
+  cancelArrangement: 'Cancel the change',
+  firstModel: (first: string, model: string, size: string) =>
+    `First ${first} answers. ${model} follows, with ${size}.`,
+  ownModels: 'Your own models',
+  useOwnModel: (model: string, words: string) => `Use ${model} (${words} words a second)`,
+  cannotRun: (model: string) => `${model} cannot run here.`,
   partRoles: {
     write: 'writes',
     guess: 'guesses ahead',
@@ -55,6 +61,11 @@ export const hant: typeof en = {
   startItWith: '擁有者需用這個指令啟動它：',
   leavesChoice: '此後由叢集決定這台裝置的模型，直到你在下方自行選擇。',
   takeArrangement: '採用',
+  cancelArrangement: '取消變更',
+  firstModel: (first, model, size) => `先由 ${first} 回答，隨後下載 ${model}（${size}）。`,
+  ownModels: '你自己的模型',
+  useOwnModel: (model, words) => `使用 ${model}（每秒 ${words} 個詞）`,
+  cannotRun: (model) => `${model} 無法在此執行。`,
   partRoles: {
     write: '撰寫',
     guess: '預先猜詞',
@@ -92,6 +103,11 @@ export const hans: typeof en = {
   startItWith: '所有者需用这个命令启动它：',
   leavesChoice: '此后由集群决定这台设备的模型，直到你在下方自行选择。',
   takeArrangement: '采用',
+  cancelArrangement: '取消更改',
+  firstModel: (first, model, size) => `先由 ${first} 回答，随后下载 ${model}（${size}）。`,
+  ownModels: '你自己的模型',
+  useOwnModel: (model, words) => `使用 ${model}（每秒 ${words} 个词）`,
+  cannotRun: (model) => `${model} 无法在此运行。`,
   partRoles: {
     write: '撰写',
     guess: '预先猜词',

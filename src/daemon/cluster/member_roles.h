@@ -16,7 +16,8 @@ struct Helper {
   std::uint32_t exam_answers = 0;
 };
 
-/// Sets `adds`, `could_add` and `copy_from` in the views, unless there is only one.
-void describe_help(std::span<const Helper> helpers);
+/// Sets `adds` in the views, unless there is only one. The arranger says what would add more,
+/// except for an upgrade.
+void describe_roles(std::span<const Helper> helpers);
 
 }  // namespace murmur::daemon

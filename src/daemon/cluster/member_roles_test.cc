@@ -1,4 +1,4 @@
-#include "daemon/cluster/member_help.h"
+#include "daemon/cluster/member_roles.h"
 
 #include <gtest/gtest.h>
 
@@ -27,22 +27,18 @@ class DeskAndLaptop : public testing::Test {
     }
     return view;
   }
-  void describe() { describe_help(helpers_); }
+  void describe() { describe_roles(helpers_); }
 
   http::PeerView desk_ = device("desk", 3'000'000'000, 12);
   http::PeerView laptop_ = device("laptop", 500'000'000, 36);
   std::vector<Helper> helpers_{{&desk_, "large", 1, 24}, {&laptop_, "small", -1, 24}};
 };
 
-TEST_F(DeskAndLaptop, TheWeakerOneIsToldWhatTheBetterModelWouldGive) {
+TEST_F(DeskAndLaptop, TheBetterModelWritesAndTheOtherStepsIn) {
   describe();
   EXPECT_EQ(desk_.adds, "It writes most answers.");
   EXPECT_EQ(desk_.could_add, "");
   EXPECT_EQ(laptop_.adds, "It steps in when desk is away.");
-  EXPECT_EQ(laptop_.could_add,
-            "With the model of desk, which fits, it would take about 35% of a batch, and help to "
-            "read long texts.");
-  EXPECT_EQ(laptop_.copy_from, "desk-1");
 }
 
 TEST_F(DeskAndLaptop, TheLimitsOfTheBestModelsArchitectureAreNamed) {
@@ -63,19 +59,6 @@ TEST_F(DeskAndLaptop, WithOneModelBothShareTheWork) {
   EXPECT_EQ(laptop_.could_add, "");
 }
 
-TEST_F(DeskAndLaptop, AModelThatDoesNotFitIsNotAdvised) {
-  laptop_.memory_bytes = 4'000'000'000;
-  describe();
-  EXPECT_TRUE(laptop_.could_add.starts_with("The model of desk is too big for it"));
-  EXPECT_EQ(laptop_.copy_from, "");
-}
-
-TEST_F(DeskAndLaptop, AModelThatIsNotHandedOutIsNotAdvised) {
-  desk_.offered_bytes = 0;
-  describe();
-  EXPECT_EQ(laptop_.could_add, "");
-}
-
 TEST_F(DeskAndLaptop, NoDeviceStepsInForItself) {
   desk_.skills.clear();
   std::swap(helpers_[0], helpers_[1]);
@@ -85,8 +68,9 @@ TEST_F(DeskAndLaptop, NoDeviceStepsInForItself) {
 
 TEST_F(DeskAndLaptop, NoShareIsPromisedWithoutMeasuredSpeeds) {
   laptop_.prefill_tokens_per_s = 0;
+  helpers_[1].model = "large";
   describe();
-  EXPECT_EQ(laptop_.could_add.find('%'), std::string::npos);
+  EXPECT_EQ(laptop_.adds, "It shares batches, reads documents, and votes.");
 }
 
 TEST_F(DeskAndLaptop, TheExamShowsItsProgress) {
@@ -97,13 +81,7 @@ TEST_F(DeskAndLaptop, TheExamShowsItsProgress) {
             "Its model is not tested yet: it has answered 9 of its first 24 questions.");
 }
 
-TEST_F(DeskAndLaptop, ARefutedModelIsNeverAdvised) {
-  desk_.outvoted = true;
-  describe();
-  EXPECT_EQ(laptop_.copy_from, "");
-}
-
-TEST_F(DeskAndLaptop, AnOlderEngineIsToldToUpgradeInsteadOfToCopy) {
+TEST_F(DeskAndLaptop, AnOlderEngineIsToldToUpgrade) {
   desk_.engine_generation = 2;
   laptop_.engine_generation = 1;
   describe();
@@ -112,24 +90,14 @@ TEST_F(DeskAndLaptop, AnOlderEngineIsToldToUpgradeInsteadOfToCopy) {
   EXPECT_EQ(desk_.could_add, "");
 }
 
-TEST_F(DeskAndLaptop, AGuesserIsToldWhatACopyWouldCost) {
+TEST_F(DeskAndLaptop, AGuesserIsNamedIfTheWriterTakesGuesses) {
   laptop_.guessing = 2;
   describe();
   EXPECT_EQ(laptop_.adds, "It steps in when desk is away.") << "the desk takes no guesses";
   desk_.guessing = 2;
   describe();
   EXPECT_TRUE(laptop_.adds.ends_with("It guesses ahead for desk, so that answers come faster."));
-  EXPECT_TRUE(laptop_.could_add.ends_with("But it would no longer guess."));
   EXPECT_EQ(desk_.adds, "It writes most answers.");
-}
-
-TEST_F(DeskAndLaptop, WithOneLargeModelTheyAreToldWhichSmallOneToAdd) {
-  laptop_ = device("laptop", 3'000'000'000, 4);
-  helpers_[1] = {&laptop_, "large", 1, 24};
-  desk_.model = laptop_.model = "SmolLM3-3B-Q4_K_M";
-  desk_.guessing = laptop_.guessing = 2;
-  describe();
-  EXPECT_NE(laptop_.could_add.find("murmur pull smollm2-360m-instruct"), std::string::npos);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "daemon/cluster/member_help.h"
+#include "daemon/cluster/member_roles.h"
 
 #include <algorithm>
 #include <cmath>
@@ -47,13 +47,6 @@ std::optional<std::uint64_t> batch_percent(const Helper& helper, std::span<const
                  static_cast<std::uint64_t>(std::lround(20 * power_of(*helper.view) / sum)), 1, 19);
 }
 
-bool fits(const http::PeerView& model, const http::PeerView& device) {
-  constexpr double kContextBytes = 6e8;
-  constexpr double kFreeShare = 0.75;
-  return static_cast<double>(model.offered_bytes) + kContextBytes <=
-         kFreeShare * static_cast<double>(device.memory_bytes);
-}
-
 /// Returns the kinds of questions in which a member has this role.
 std::vector<Sentence> kinds_with_role(const http::PeerView& member, std::string_view role) {
   std::vector<Sentence> kinds;
@@ -89,22 +82,6 @@ Sentence what_it_adds(const Helper& helper, const Helper& best, std::span<const 
   return votes ? say("adds_votes", name) : say("adds_standby", name);
 }
 
-void advise(const Helper& helper, const Helper& best, std::span<const Helper> all) {
-  http::PeerView& view = *helper.view;
-  const bool is_behind = best.strength - helper.strength > moa::kTuning.poll.good_enough;
-  if (has_model(helper) && !is_behind) { return; }
-  if (best.view->offered_bytes == 0 || view.memory_bytes == 0) { return; }
-  const std::string& name = best.view->display_name;
-  if (!best.view->stands_on.empty() || !fits(*best.view, view)) {
-    if (!view.lending) { view.could_add = say("could_lend", name); }
-    return;
-  }
-  if (!view.accepts_bulk || !best.view->accepts_bulk || best.view->own_work_only) { return; }
-  const auto percent = batch_percent(helper, all, best.model);
-  view.could_add = percent ? say("could_copy", name, *percent) : say("could_copy_unmeasured", name);
-  view.copy_from = best.view->name;
-}
-
 void tell_of_guesses(const Helper& helper, const Helper& best, std::span<const Helper> all) {
   using membership::Guessing;
   const auto writer = std::ranges::find_if(all, [&](const Helper& it) {
@@ -113,19 +90,14 @@ void tell_of_guesses(const Helper& helper, const Helper& best, std::span<const H
   });
   http::PeerView& view = *helper.view;
   if (writer == all.end() || view.own_work_only || view.prompts_withheld) { return; }
-  const std::string relative(models::guesser_for(view.model));
   if (may_guess(Guessing{view.guessing}, view.parameters, writer->view->parameters)) {
     view.adds = say("adds_guesses", view.adds, writer->view->display_name);
-    if (!view.copy_from.empty()) { view.could_add = say("could_copy_instead", view.could_add); }
-  } else if (helper.model == best.model && Guessing{view.guessing} == Guessing::Gives &&
-             !relative.empty()) {
-    view.could_add = say("could_guess", relative);
   }
 }
 
 }  // namespace
 
-void describe_help(std::span<const Helper> helpers) {
+void describe_roles(std::span<const Helper> helpers) {
   if (helpers.size() < 2) { return; }
   const Helper& best = *std::ranges::max_element(helpers, {}, [](const Helper& it) {
     return std::pair(has_model(it) && !it.view->outvoted, it.strength);
@@ -142,7 +114,6 @@ void describe_help(std::span<const Helper> helpers) {
     if (is_older) {
       helper.view->could_add = say("could_upgrade", newest.view->display_name);
     } else {
-      advise(helper, best, helpers);
       tell_of_guesses(helper, best, helpers);
     }
   }

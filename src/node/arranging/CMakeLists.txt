@@ -1,0 +1,1 @@
+murmur_module(arranging DEPENDS base)
