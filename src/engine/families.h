@@ -23,7 +23,6 @@ inline constexpr std::string_view kGemmaSampling = R"({"temperature":1,"top_p":0
 inline constexpr auto kFamilies = std::to_array<Family>({
     {"gemma3", kGemmaSampling},
     {.architecture = "gemma4", .sampling = kGemmaSampling, .thinks_unasked_from = UINT64_MAX},
-    {"k2-horizon", R"({"temperature":1,"top_p":0.95})"},
     {"lfm2", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"},
     {"lfm3", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.1})"},
     {.architecture = "qwen3",
@@ -68,7 +67,6 @@ inline constexpr auto kArchitectures = std::to_array<Architecture>({
     {.name = "gemma4", .has_mtp = true},
     {.name = "gemma4moe", .has_experts = true},  // its files say "gemma4"
     {"granite"},
-    {"k2-horizon"},
     {.name = "lfm2", .is_recurrent = true},
     {.name = "lfm3", .is_recurrent = true},
     {"llama"},

@@ -56,6 +56,7 @@ TEST(Catalogue, EveryModelHasATestedArchitectureAndIsKnownByItsName) {
 TEST(Catalogue, AFileNeedsNoSizeInItsNameIfItsFamilyHasOnlyOne) {
   EXPECT_EQ(planned_name("SmolLM3-Q4_K_M"), "smollm3-3b");
   EXPECT_EQ(planned_name("Qwen3.5-4B-UD-Q4_K_XL"), "qwen3.5-4b");
+  EXPECT_EQ(planned_name("Qwen3.5-9B-private-Q8_0"), "Qwen3.5-9B-private-Q8_0");
   EXPECT_EQ(planned_name("gemma-4-26B_q4_0-it"), "gemma-4-26b-it");
   for (const char* other : {"Qwen3.5-Q4_K_M", "gemma-4-E4B-it-Q4_0", "SmolLM3-9B", "Q8_0", ""}) {
     EXPECT_EQ(known_like(other), nullptr) << other;

@@ -96,7 +96,8 @@ bool Planner::writes_fast_enough(const Arrangement& plan) const {
 }
 
 Planner::Merit Planner::merit_of(const Arrangement& plan, std::string_view languages) const {
-  Merit it{.knows_languages = has_language(known(plan.model)->claims, languages),
+  Merit it{.may_download = plan.excess != Excess::Download,
+           .knows_languages = has_language(known(plan.model)->claims, languages),
            .keeps_limits = plan.excess == Excess::None,
            .answers_per_s = 1 / plan.seconds()};
   it.keeps_up = it.keeps_limits && writes_fast_enough(plan) && reads_fast_enough(plan);
@@ -169,16 +170,15 @@ std::optional<Excess> Planner::excess_of(const Housemate& member, const KnownMod
   }
   const std::uint64_t download = download_of(member, &model) + download_of(member, guesser);
   if (download > member.disk_bytes) { return std::nullopt; }
-  if (member.memory_bytes > 0 && bytes > std::max(member.memory_bytes / 2, member.lend_limit)) {
-    return Excess::Memory;
-  }
-  return download > member.download_max ? Excess::Download : Excess::None;
+  if (download > member.download_max) { return Excess::Download; }
+  const std::uint64_t share = std::max(member.memory_bytes / 2, member.lend_limit);
+  return member.memory_bytes > 0 && bytes > share ? Excess::Memory : Excess::None;
 }
 
 bool Planner::holds(const Housemate& member, const KnownModel& model, bool keeps_limits,
                     const KnownModel* guesser) const {
   const std::optional<Excess> excess = excess_of(member, model, guesser);
-  return excess && (excess == Excess::None || !keeps_limits);
+  return excess == Excess::None || (excess == Excess::Memory && !keeps_limits);
 }
 
 /// The helpers keep their limits if the writer does.
@@ -283,8 +283,9 @@ std::optional<Arrangement> Planner::lent(const KnownModel& model, const Housemat
       split::place(estimate_shape(as_held(writer, model)), writer.tokens, writer.device, lenders);
   const auto* const placed = std::get_if<split::Placement>(&result);
   if (placed == nullptr) { return std::nullopt; }
-  const Excess excess = download > writer.download_max ? Excess::Download : Excess::None;
-  Arrangement plan = written_by(model, *placed, takes_new_lenders ? Excess::Lender : excess);
+  const Excess excess = takes_new_lenders ? Excess::Lender : Excess::None;
+  Arrangement plan =
+      written_by(model, *placed, download > writer.download_max ? Excess::Download : excess);
   plan.parts[0].layers = placed->shares[0].layers;
   for (const split::Share& it : std::span(placed->shares).subspan(1)) {
     plan.parts.push_back(
@@ -345,6 +346,7 @@ void Planner::list_files(const Housemate& member, Part& part) const {
   const auto searches = [&](const Housemate& it) { return it.has(embedder.name); };
   const bool gets_it = !searches(member) && !member.keeps_model && memory <= member.device.bytes &&
                        disk + embedder.file_bytes <= member.disk_bytes &&
+                       std::ranges::count(member.unwanted, embedder.name) == 0 &&
                        std::ranges::any_of(members_, searches);
   if (gets_it) { part.files.emplace_back(embedder.name); }
   if (gets_it || searches(member)) { part.roles.emplace_back("search"); }
@@ -385,7 +387,7 @@ Arrangement Planner::completed(Arrangement plan, std::string_view languages) con
 std::optional<Arrangement> Planner::recommend(std::string_view languages) const {
   const auto best = std::ranges::max_element(
       ways_, {}, [&](const Arrangement& it) { return merit_of(it, languages); });
-  if (best == ways_.end()) { return std::nullopt; }
+  if (best == ways_.end() || best->excess == Excess::Download) { return std::nullopt; }
   Arrangement plan = completed(*best, languages);
   plan.is_recommended = true;
   return plan;
@@ -449,7 +451,8 @@ std::vector<Arrangement> Planner::offer(std::string_view languages) const {
 std::optional<Arrangement> Planner::with(std::string_view model, std::string_view languages) const {
   const auto found =
       model.empty() ? ways_.begin() : std::ranges::find(ways_, model, &Arrangement::model);
-  return found == ways_.end() ? std::nullopt : std::optional(completed(*found, languages));
+  if (found == ways_.end() || found->excess == Excess::Download) { return std::nullopt; }
+  return completed(*found, languages);
 }
 
 }  // namespace murmur::models

@@ -49,7 +49,7 @@ struct Housemate {
   std::vector<KnownModel> own_models = {};
   std::vector<std::string> newer_models = {};  ///< those of its catalogue with KnownModel::is_newer
   std::vector<std::string> unwanted = {};      ///< files that it must not download
-  std::uint64_t download_max = UINT64_MAX;     ///< for a recommendation
+  std::uint64_t download_max = UINT64_MAX;     ///< without its owner being asked
 
   [[nodiscard]] bool has(std::string_view file) const;
   [[nodiscard]] bool can_have(const KnownModel& wanted) const;
@@ -77,6 +77,7 @@ class Planner {
  private:
   /// The policy. Arrangements are compared by these fields, in this order.
   struct Merit {
+    bool may_download = false;
     bool knows_languages = false;
     bool keeps_limits = false;  ///< see Excess
     bool keeps_up = false;      ///< it reads and writes fast enough

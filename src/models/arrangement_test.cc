@@ -104,6 +104,13 @@ TEST(Planner, ALargeModelFollowsASmallerFirstOneAndIsNotDownloadedUnasked) {
   EXPECT_NE(Planner({pc}, catalogue()).why_not_better("en").find("unasked"), std::string::npos);
 }
 
+TEST(Planner, ADeviceThatNobodyAsksGetsNoLargeFileInAnyRole) {
+  std::vector all{housemate("desk", 31, 20), housemate("new", 31, 60)};
+  all[0].stored = {all[0].model = "qwen3.5-35b-a3b"};
+  all[1].download_max = kFirstDownloadBytesMax;
+  EXPECT_EQ(roles_with(all, all[0].model), "desk qwen3.5-35b-a3b write; new qwen3.5-9b take_over");
+}
+
 TEST(Planner, NeverPrefersASplitToAFasterWholeModel) {
   std::vector all{with_card(housemate("pc", 63, 40), 24, 800), housemate("pi", 7, 10)};
   all[0].lend_limit = 30 * kGB;

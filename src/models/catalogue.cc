@@ -217,7 +217,17 @@ const KnownModel* known_like(std::string_view model) {
 
 std::string planned_name(std::string_view model) {
   const KnownModel* const known = known_like(model);
-  return known != nullptr ? known->name : std::string(model);
+  if (known == nullptr) { return std::string(model); }
+  const std::string usual =
+      lowered("-instruct-it-own-" + known->name + "-" + known->repo + "-" + quant_of(model) + "-");
+  const auto words_of = [](std::string text) {
+    std::ranges::replace_if(
+        text, [](char it) { return std::string_view("-_.:/").find(it) != std::string::npos; }, ' ');
+    return codes_in(text);
+  };
+  const std::vector<std::string> words = words_of(usual);
+  const auto is_usual = [&](const std::string& it) { return std::ranges::count(words, it) > 0; };
+  return std::ranges::all_of(words_of(lowered(model)), is_usual) ? known->name : std::string(model);
 }
 
 engine::Architecture architecture_for(std::string_view model) {

@@ -78,7 +78,8 @@ inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
 /// Finds the chat model for a name or file in any quant. The name may lack the size, if the family
 /// has only one. Returns null if there is none.
 [[nodiscard]] const KnownModel* known_like(std::string_view model);
-/// Returns the name by which arrangements know a model or file: that of known_like(), or its own.
+/// Returns the name by which arrangements know a model. That is the catalogue's for another quant
+/// of its model, but not for a tuning.
 [[nodiscard]] std::string planned_name(std::string_view model);
 /// Returns the quality of known_like(), or 0.
 [[nodiscard]] std::uint32_t rank_of(std::string_view model);

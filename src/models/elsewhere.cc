@@ -164,22 +164,6 @@ void find_in_hub_cache(std::vector<FoundModel>& found) {
   }
 }
 
-/// Returns the paths of a model's files, with their names for a model called `name`.
-std::vector<std::pair<std::string, std::string>> files_of(const FoundModel& model) {
-  const std::optional<SplitName> split = split_name(base_name(model.path));
-  std::vector<std::pair<std::string, std::string>> files;
-  if (!split) { files.emplace_back(model.path, model.name + ".gguf"); }
-  for (std::uint32_t i = 1; split && i <= split->count; ++i) {
-    files.emplace_back(
-        Folder(model.path).replace_filename(split_file(split->stem, i, split->count)).string(),
-        split_file(model.name, i, split->count));
-  }
-  if (!model.projector.empty()) {
-    files.emplace_back(model.projector, engine::projector_file(model.name));
-  }
-  return files;
-}
-
 /// Returns an empty text if the engine can load the file.
 std::string engines_refusal(const std::string& path) {
   constexpr std::string_view kMark = "error loading model: ";
@@ -205,6 +189,21 @@ std::string engines_refusal(const std::string& path) {
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string, std::string>> files_of(const FoundModel& model) {
+  const std::optional<SplitName> split = split_name(base_name(model.path));
+  std::vector<std::pair<std::string, std::string>> files;
+  if (!split) { files.emplace_back(model.path, model.name + ".gguf"); }
+  for (std::uint32_t i = 1; split && i <= split->count; ++i) {
+    files.emplace_back(
+        Folder(model.path).replace_filename(split_file(split->stem, i, split->count)).string(),
+        split_file(model.name, i, split->count));
+  }
+  if (!model.projector.empty()) {
+    files.emplace_back(model.projector, engine::projector_file(model.name));
+  }
+  return files;
+}
 
 std::vector<FoundModel> find_elsewhere(const Store& store) {
   std::vector<FoundModel> found;

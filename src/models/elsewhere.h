@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "models/store.h"
@@ -23,6 +24,9 @@ struct FoundModel {
   bool is_linked = false;
   std::optional<KnownModel> figures = {};  ///< set by inspect() if it can chat
 };
+
+/// Returns the path of each of its files, with the name of its link.
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> files_of(const FoundModel& model);
 
 /// Returns them by program and label. A folder that cannot be read is listed with its obstacle.
 [[nodiscard]] std::vector<FoundModel> find_elsewhere(const Store& store);

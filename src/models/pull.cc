@@ -264,23 +264,29 @@ void Pull::adopt_own_files(const PullPlan& plan) {
     if (!it.manifest) { paths.push_back(it.path); }
   }
   for (const FoundModel& it : stored ? std::vector<FoundModel>() : find_elsewhere(store_)) {
-    paths.insert(paths.end(), {it.path, it.projector});
+    for (const auto& [path, link] : files_of(it)) { paths.push_back(path); }
   }
-  Manifest adopted = plan.manifest;
+  std::vector<std::string> same;  // the projector is last, and may be missing
   for (const PlannedFile& file : plan.files) {
     paths.insert(paths.begin(), store_.path_of(file.name));
-    const auto same = std::ranges::find_if(paths, [&](const std::string& path) {
+    const auto found = std::ranges::find_if(paths, [&](const std::string& path) {
       std::error_code missing;
       return file.is_identified() &&
-             has_hash(std::filesystem::canonical(path, missing).string(), *file.bytes, file.sha256);
+             has_hash(std::filesystem::canonical(path, missing).string(), *file.bytes, file.sha256,
+                      [this] { return report_progress(); });
     });
-    const bool is_model = file.name != engine::projector_file(adopted.name);
-    if (same != paths.end() && store_.link_as(file.name, *same)) {
-      adopted.files.push_back({file.name, *file.bytes, file.sha256});
-      callbacks_.say("using " + *same + ", which is the same file");
-    } else if (is_model) {
+    if (found != paths.end()) {
+      same.push_back(*found);
+    } else if (file.name != engine::projector_file(plan.manifest.name)) {
       return;
     }
+  }
+  Manifest adopted = plan.manifest;
+  for (const std::string& path : same) {
+    const PlannedFile& file = plan.files[adopted.files.size()];
+    if (!store_.link_as(file.name, path)) { return; }
+    adopted.files.push_back({file.name, *file.bytes, file.sha256});
+    callbacks_.say("using " + path + ", which is the same file");
   }
   (void)store_.keep(adopted);  // the pull reports a folder that cannot be written
 }

@@ -26,7 +26,8 @@ const filesAtOnce = Math.min(2 * availableParallelism(), 12);
 const fileTimeoutMs = 1_200_000;
 
 // The slowest files start first, so that none of them runs alone at the end.
-const isSlow = (file) => /^(arrange|catalogue|elsewhere|models|split|page|namespaces)\b/.test(basename(file));
+const isSlow = (file) =>
+  /^(arrange|catalogue|elsewhere|models|split|page|namespaces)\b/.test(basename(file));
 
 // This one pulls a model from the real hub. It is the only file on the machine's own network.
 const usesTheInternet = (file) => basename(file) === 'reranker.test.mjs';

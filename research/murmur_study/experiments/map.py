@@ -59,7 +59,7 @@ def show(study, records):
         "devices; the table has its offers to three households, recorded by `research/arrange.py`."
     )
     offers = read_records(ROOT / "docs/research/arranging/households.jsonl")
-    rows = [arrange.household_row(it) for it in offers if "plan" in it]
+    rows = arrange.household_rows([it for it in offers if "plan" in it])
     section.tables["Predicted and measured offers"] = pandas.DataFrame(rows, columns=arrange.HEADS)
     return section
 

@@ -7,6 +7,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cstdio>
+#include <filesystem>
 #include <utility>
 
 #include "base/numbers.h"
@@ -103,8 +104,9 @@ Arranger::Arranger(Host host, const std::string& data_folder)
                  {[this] { return report(); }, [this](const auto& order) { hear(order); }}),
       tasks_(host_.driver.loop().executor(), net::stop_for_bug) {
   const models::Part* const part = follower_.part();
+  const bool needs_model = part != nullptr ? !part->model.empty() : follower_.order().is_cancelled;
   const bool has_lost_model = host_.config.has_no_model && host_.config.missing_model.empty() &&
-                              !follower_.is_busy() && part != nullptr && !part->model.empty();
+                              !follower_.is_busy() && needs_model;
   must_choose_ = host_.config.leaves_choice && (follower_.order().number == 0 || has_lost_model);
   if (must_choose_) { follower_.forget_removals(); }
 }
@@ -149,6 +151,13 @@ HousemateReport Arranger::report() {
                           std::ranges::count(it.newer_models, it.model) > 0)) {
     it.own_models = {*figures_};
   }
+  std::erase_if(it.stored, [&](const std::string& name) {  // members cannot copy a link
+    std::error_code gone;
+    const auto file = name == "embedder" ? std::nullopt : store_.find(name);
+    const bool is_link = file && std::filesystem::is_symlink(file->path, gone);
+    if (is_link) { it.own_models.push_back(*models::find_known(name)); }
+    return is_link;
+  });
   for (const std::string& file : follower_.record().used) {
     if (!it.has(file)) { it.unwanted.push_back(file); }
   }
@@ -181,6 +190,14 @@ std::vector<models::FoundModel> Arranger::own_models(Purpose purpose) const {
   return usable;
 }
 
+const models::FoundModel* Arranger::own_file(const std::string& model) const {
+  const auto found = std::ranges::find_if(own_models_, [&](const models::FoundModel& it) {
+    return it.figures && it.figures->name == model;
+  });
+  const auto stored = store_.find(model);
+  return found == own_models_.end() || (stored && stored->path != found->path) ? nullptr : &*found;
+}
+
 /// A large download that an owner has ordered goes on.
 std::uint64_t Arranger::unasked_download_max(const models::Housemate& member) const {
   const std::vector<models::Part>& parts = follower_.order().plan.parts;
@@ -201,9 +218,13 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
     models::Housemate& it = members.emplace_back(report.facts);
     held.insert(held.end(), it.stored.begin(), it.stored.end());
     held.push_back(it.model);
+    for (const models::KnownModel& own : it.own_models) { held.push_back(own.name); }
     it.keeps_model = it.keeps_model || report.is_asleep || purpose == Purpose::Present;
     for (const models::FoundModel& own : own_models(purpose)) {
       if (name != host_.config.name || !own.figures || it.has(own.figures->name)) { continue; }
+      // An owner who names a model has seen no plan, so it links no other one.
+      const bool is_unseen = purpose == Purpose::Offer && !wanted.empty() && !own.program.empty();
+      if (is_unseen && own.figures->name != wanted) { continue; }
       it.own_models.push_back(*own.figures);
       has_own_models = true;
     }
@@ -255,10 +276,11 @@ bool Arranger::is_measuring() const {
                              [](const auto& it) { return it.second.is_measuring; });
 }
 
-std::string Arranger::household_languages() const {
+std::string Arranger::household_languages(const std::string& own) const {
   const std::string& ordered = follower_.order().languages;
-  if (std::ranges::count(models::codes_in(ordered), host_.config.language) > 0) { return ordered; }
-  return ordered + (ordered.empty() ? "" : " ") + host_.config.language;
+  const std::string& added = own.empty() ? host_.config.language : own;
+  if (std::ranges::count(models::codes_in(ordered), added) > 0) { return ordered; }
+  return ordered + (ordered.empty() ? "" : " ") + added;
 }
 
 models::Arrangement Arranger::with_commands(models::Arrangement plan) {
@@ -268,7 +290,10 @@ models::Arrangement Arranger::with_commands(models::Arrangement plan) {
     if (member == all.end()) { continue; }
     std::string flags;
     if (member->second.needs_choice_for(part)) {
-      flags = " --model " + (part.model.empty() ? std::string(kNoModel) : part.model) +
+      const models::FoundModel* const own =
+          part.device == host_.config.name ? own_file(part.model) : nullptr;
+      const std::string& model = own != nullptr ? own->name : part.model;
+      flags = " --model " + (model.empty() ? std::string(kNoModel) : model) +
               household_.reports().at(part.device).flags;
       if (!part.guesser.empty() && flags.find(" --guesser ") == std::string::npos) {
         flags += " --guesser " + part.guesser;
@@ -314,9 +339,11 @@ void Arranger::serve(http::ArrangeRequest request, http::OnArranged done) {
 
 asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArranged done) {
   const Purpose purpose = request.is_first ? Purpose::FirstOffer : Purpose::Offer;
-  co_await look_for_own_models(purpose);
+  if (!request.cancels) { co_await look_for_own_models(purpose); }
   co_await household_.survey();
-  if (request.language.empty()) { request.language = household_languages(); }
+  if (request.language.empty() || request.is_first) {
+    request.language = household_languages(request.language);
+  }
   if (request.model.empty() && !request.cancels) {
     co_await confirm_offers(purpose, request.language, false);
   } else {
@@ -481,13 +508,14 @@ void Arranger::choose(models::Arrangement plan, const std::string& languages, bo
   const auto recommended = planner(Purpose::Offer).recommend(languages);
   plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
   const auto own = std::ranges::find(plan.parts, host_.config.name, &models::Part::device);
-  for (const models::FoundModel& it : own_models(Purpose::Offer)) {
-    const std::string model = it.figures ? it.figures->name : "-";
-    const bool is_used = own != plan.parts.end() && (model == own->model || model == own->guesser ||
-                                                     model == plan.first_model);
-    if (is_used && !it.program.empty() && !report().facts.has(model)) {
-      paths_[model] = link_found(store_, it);
+  const models::Part part = own != plan.parts.end() ? *own : models::Part();
+  const std::string first = own == plan.parts.begin() ? plan.first_model : "";
+  for (const std::string& model : {part.model, part.guesser, first}) {
+    const models::FoundModel* const file = own_file(model);
+    if (file == nullptr || std::ranges::count(part.files, model) > 0 || paths_.contains(model)) {
+      continue;
     }
+    paths_[model] = file->program.empty() ? file->path : link_found(store_, *file);
   }
   must_choose_ = false;
   const std::uint64_t number = follower_.order().number + 1;
@@ -607,11 +635,12 @@ arranging::Situation Arranger::situation() const {
                           .has_jobs = jobs.queue_running + jobs.queue_waiting > 0,
                           .is_head = host_.model.is_head(),
                           .lends_to = lease ? lease->head : ""};
+  const std::vector<models::StoredModel> files = store_.models();
+  for (const models::StoredModel& file : files) { it.own_files.push_back(file.name); }
   for (const models::KnownModel& known : models::catalogue()) {
     it.catalogue.push_back(known.name);
-  }
-  for (const models::StoredModel& file : store_.models()) {
-    it.own_files.push_back(models::planned_name(file.name));
+    const auto is_it = [&](const models::StoredModel& file) { return is_known(file, known); };
+    if (std::ranges::any_of(files, is_it)) { it.own_files.push_back(known.name); }
   }
   for (const auto& [model, path] : paths_) {
     if (platform::status_of(path)) { it.own_files.push_back(model); }
@@ -654,7 +683,9 @@ void Arranger::end_download() {
   std::uint64_t kept = 0;
   for (const models::UnfinishedModel& it : store_.unfinished()) { kept += it.bytes; }
   Follower::Outcome outcome = Interrupted;  // also if its owner has begun another one since
-  if (pull.model == file && kept < pull.done) { outcome = Wasted; }
+  const auto* const coded = pull.error.coded();
+  const bool is_damaged = coded != nullptr && coded->wording->code == "pull_damaged";
+  if (pull.model == file && (is_damaged || kept < pull.done)) { outcome = Wasted; }
   if (pull.model == file && pull.was_stopped) { outcome = Stopped; }
   if (store_.find(file)) { outcome = Complete; }
   follower_.downloaded(host_.driver.loop().now(), outcome, pull.error);
@@ -666,9 +697,6 @@ void Arranger::end_download() {
 
 void Arranger::load(const std::string& model) {
   std::string path;
-  for (const models::StoredModel& it : store_.models()) {
-    if (models::planned_name(it.name) == model) { path = it.path; }
-  }
   if (const auto stored = store_.find(model)) { path = stored->path; }
   if (paths_.contains(model) && platform::status_of(paths_[model])) { path = paths_[model]; }
   const auto done = [this](const Result<void>& used) {

@@ -69,14 +69,16 @@ class Arranger {
   [[nodiscard]] std::uint64_t unasked_download_max(const models::Housemate& member) const;
   /// Returns those of `own_models_` that a plan may use or name.
   [[nodiscard]] std::vector<models::FoundModel> own_models(Purpose purpose) const;
+  /// Returns the one with this planned name, unless the catalogue's file is here; else null.
+  [[nodiscard]] const models::FoundModel* own_file(const std::string& model) const;
   [[nodiscard]] boost::asio::awaitable<void> look_for_own_models(Purpose purpose);
   /// Asks the hub about the downloads of the offers, or only of the recommended one, until the
   /// answers change nothing more.
   [[nodiscard]] boost::asio::awaitable<void> confirm_offers(Purpose purpose, std::string languages,
                                                             bool only_recommended);
   [[nodiscard]] bool is_measuring() const;
-  /// Returns those of the last order, and this device's.
-  [[nodiscard]] std::string household_languages() const;
+  /// Returns those of the last order, and `own`; by default that is this device's.
+  [[nodiscard]] std::string household_languages(const std::string& own = {}) const;
   [[nodiscard]] ArrangementsView view(Purpose purpose, const std::string& languages);
   [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan);
   [[nodiscard]] boost::asio::awaitable<void> answer(http::ArrangeRequest request,

@@ -49,7 +49,7 @@ asio::awaitable<Result<HousemateReport>> fetch_report(lending::BulkNetwork& netw
 models::Housemate housemate_of(const LivingMember& member, const split::Speeds& own) {
   const membership::NodeMeta& meta = member.meta;
   const membership::LendingFacts& lends = meta.memory.lending;
-  const models::KnownModel* const known = models::known_like(meta.model);
+  const models::KnownModel* const known = models::find_known(models::planned_name(meta.model));
   const std::uint64_t offer = std::max(lends.offer_bytes, lends.lease ? lends.lease->bytes : 0);
   std::vector<models::KnownModel> unlisted;
   if (known == nullptr && meta.parameters > 0) {

@@ -49,14 +49,15 @@ std::vector<Manifest> shared_manifests(const Store& store, std::string_view sour
   return manifests;
 }
 
-bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha256) {
+bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha256,
+              const std::function<bool()>& goes_on) {
   constexpr std::uint64_t kPieceBytes = 1U << 20U;
   const auto file = SharedFile::open(path, bytes);
   if (!file) { return false; }
   crypto::Sha256 hash;
   for (std::uint64_t offset = 0; offset < bytes;) {
     const auto piece = file->read(offset, std::min(kPieceBytes, bytes - offset));
-    if (!piece) { return false; }
+    if (!piece || !goes_on()) { return false; }
     hash.add(*piece);
     offset += piece->size();
   }
@@ -65,7 +66,7 @@ bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha
 
 bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted) {
   return std::ranges::equal(here.files, wanted.files, [&](const auto& own, const auto& other) {
-    return has_hash(store.path_of(own.name), other.bytes, other.sha256);
+    return has_hash(store.path_of(own.name), other.bytes, other.sha256, [] { return true; });
   });
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,8 +24,10 @@ namespace murmur::models {
 /// hand has no source and no hashes.
 [[nodiscard]] std::optional<Manifest> shared_manifest(const Store& store, std::string_view name);
 
-/// Returns whether a file that is no link has this size and hash. Reads it whole if the size fits.
-[[nodiscard]] bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha256);
+/// Returns whether a file that is no link has this size and hash. If the size fits, it reads the
+/// file for as long as `goes_on` allows.
+[[nodiscard]] bool has_hash(const std::string& path, std::uint64_t bytes, std::string_view sha256,
+                            const std::function<bool()>& goes_on);
 /// Returns whether the files of `here` have the sizes and hashes of `wanted`. Reads them whole.
 [[nodiscard]] bool has_same_files(const Store& store, const Manifest& here, const Manifest& wanted);
 

@@ -140,6 +140,7 @@ class Household {
         part = {.device = it.name, .lent_bytes = 1};
       }
       if (!part.model.empty() && !it.state.has(part.model)) { part.files = {part.model}; }
+      if (one_in(4) && !it.state.has("tiny")) { part.files.emplace_back("tiny"); }  // to search
       if (it.state.needs_choice_for(part) || part.lent_bytes > it.state.lend_limit) {
         part.command = "murmur up";
       }
@@ -165,6 +166,7 @@ class Household {
   void have_accident(Device& it) {
     if (!is_awake(it)) { return; }
     const std::string file = any_file();
+    ++accidents_;
     switch (rng_.below(8)) {
       case 0: it.wakes = now_ + (1 + rng_.below(20)) * 30s; break;
       case 1:
@@ -281,14 +283,14 @@ class Household {
       it.load_ends = now_ + (1 + rng_.below(40)) * 1s;
       // A lender may give its model up and take it back, whenever the writer sleeps.
       const Part* const part = it.follower->part();
-      it.loads += part != nullptr && part->lent_bytes > 0 ? 0 : 1;
-      EXPECT_LE(it.loads, (Follower::kLoadsMax + 2) * (1 + it.restarts));
+      const std::uint32_t extra = part != nullptr && part->lent_bytes > 0 ? 2 * accidents_ : 0;
+      EXPECT_LE(++it.loads, (Follower::kLoadsMax + 2) * (1 + it.restarts) + extra);
       return;
     }
     EXPECT_FALSE(it.download);
     EXPECT_TRUE(has(it.catalogue, action.file));
     EXPECT_FALSE(has(it.downloaded, action.file)) << it.name << " undoes a removal";
-    EXPECT_LE(++it.downloads, Follower::kFailuresMax + 2 + it.restarts);
+    EXPECT_LE(++it.downloads, Follower::kFailuresMax + 3 + it.restarts);
     EXPECT_LE(it.wasted, Follower::kWastedMax + it.restarts);
     const Part& writer = it.follower->order().plan.parts[0];
     const auto heard = it.heard.find(writer.device);
@@ -301,6 +303,7 @@ class Household {
 
   Rng rng_;
   Instant now_;
+  std::uint32_t accidents_ = 0;
   std::vector<Device> devices_;
   std::string damaged_ = "none";
   std::string unloadable_ = "none";

@@ -135,6 +135,8 @@ constexpr double kBlindBytesPerS = 1e9;
 constexpr double kPromptTokens = 2 * kPageTokens;
 constexpr double kAnswerTokens = 200;
 constexpr double kPipelineStepTokens = 64;
+/// Devices wait for each other for about this share of a prompt (docs/research/engines.md).
+constexpr double kNotOverlapped = 0.1;
 
 Speeds or_blind(const Speeds& speeds) {
   return speeds.empty() ? Speeds{{0, kBlindBytesPerS}} : speeds;
@@ -172,7 +174,7 @@ struct Chain {
             lent_decode + layers.decode};
   }
   [[nodiscard]] double prefill_s(double tokens) const {
-    const double first = overlaps ? kPipelineStepTokens : tokens;
+    const double first = overlaps ? kPipelineStepTokens + (kNotOverlapped * tokens) : tokens;
     return (first * sum.prefill_in(tokens)) + ((tokens - first) * slowest.prefill_in(tokens));
   }
   [[nodiscard]] double seconds() const {

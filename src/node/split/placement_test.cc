@@ -146,7 +146,7 @@ TEST(Placement, EqualDevicesShareTheReading) {
   const double alone = placed(head(28), {}).prompt_tokens_per_s;
   const Placement two = placed(head(24), {lender("a", 28)});
   EXPECT_EQ(layers_of(two), "desk:14 a:14");
-  EXPECT_NEAR(two.prompt_tokens_per_s / alone, 1.8, 0.05);
+  EXPECT_NEAR(two.prompt_tokens_per_s / alone, 1.65, 0.05);
   EXPECT_EQ(layers_of(placed(head(12), {lender("a", 12), lender("b", 12)})), "desk:10 a:9 b:9");
 }
 

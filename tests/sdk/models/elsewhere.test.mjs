@@ -149,6 +149,23 @@ test("the catalogue's own file is used in place, and murmur rm leaves it", async
   assert.ok(fs.readFileSync(theirs).equals(tuned));
 });
 
+test('a model in two files is used in place only if both are there', async (t) => {
+  const home = await newHome(t);
+  const names = [1, 2].map((it) => `two-Q8_0-0000${it}-of-00002.gguf`);
+  const files = { [names[0]]: bytesOf(t, 'llama'), [names[1]]: bytesOf(t, 'qwen3') };
+  const hub = await Hub.start(t, { 'me/two': files });
+  process.env.HF_ENDPOINT = hub.url;
+  for (const [name, loads] of [
+    [names[0], 2],
+    [names[1], 2],
+  ]) {
+    write(join(home, '.lmstudio/models/me/two', name), files[name]);
+    const pulled = await run(['pull', 'me/two']);
+    assert.deepEqual([pulled.code, hub.loads.length], [0, loads], pulled.stderr);
+    await run(['rm', 'two-Q8_0']);
+  }
+});
+
 test("an owner's catalogue adds a model, which no other device downloads", async (t) => {
   const home = await newHome(t);
   const hub = await Hub.start(t, { 'me/mine': { 'mine-Q4_K_M.gguf': bytesOf(t, 'llama') } });

@@ -48,11 +48,11 @@ async function talk(node, turns, messages = []) {
 const makers = {
   ...{ llama: [0.7, 0, 1], qwen2: [0.7, 0, 1], smollm3: [0.6, 0, 1], qwen3: [0.7, 0, 1] },
   ...{ qwen35: [0.7, 1.5, 1], lfm2: [0.1, 0, 1.05], gemma3: [1, 0, 1], gemma4: [1, 0, 1] },
-  ...{ granite: [0.7, 0, 1], olmo2: [0.7, 0, 1], lfm3: [0.1, 0, 1.1], 'k2-horizon': [1, 0, 1] },
+  ...{ granite: [0.7, 0, 1], olmo2: [0.7, 0, 1], lfm3: [0.1, 0, 1.1] },
 };
 const withoutTools = ['gemma3', 'olmo2', 'smollm3']; // the last only with llama.cpp's old template
 const tools = [{ type: 'function', function: { name: 'sky', parameters: { type: 'object' } } }];
-const thinkers = ['granite', 'smollm3', 'qwen3', 'qwen35', 'gemma4', 'lfm3', 'k2-horizon'];
+const thinkers = ['granite', 'smollm3', 'qwen3', 'qwen35', 'gemma4', 'lfm3'];
 
 for (const family of Object.keys(families).filter((it) => !it.endsWith('moe'))) {
   test(family, async (t) => {

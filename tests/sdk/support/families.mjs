@@ -125,7 +125,6 @@ export const families = {
       ...{ 'attention.sliding_window': 128, 'attention.sliding_window_pattern': [false, true] },
     },
   },
-  'k2-horizon': { template: 'IFM-K2-Horizon', layers: [llamaLayer, llamaLayer] },
   // llama.cpp ships no template of Gemma 3, whose turns are those of Gemma 2.
   gemma3: {
     template: 'google-gemma-2-2b-it',
@@ -192,7 +191,10 @@ function deepened(architecture) {
   const thrice = (it) => (it.length === 2 ? [...it, ...it, ...it] : it);
   const entries = Object.entries(sizes).map(([key, value]) => [key, thrice(value)]);
   const deep = { ...rest, layers: thrice(layers), sizes: Object.fromEntries(entries) };
-  if (architecture === 'lfm3') deep.sizes['attention.sliding_window_pattern'][3] = false;
+  if (architecture === 'lfm3') {
+    deep.sizes['attention.sliding_window_pattern'][3] = false;
+    deep.ends = { output_norm: [width], rope_freqs: [width / 2] };
+  }
   if (architecture !== 'gemma4') return deep;
   const input = { inp_gate: square, proj: square, post_norm: [width] };
   deep.layers = deep.layers.map((it) => ({ ...it, ...input }));

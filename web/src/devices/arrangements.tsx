@@ -96,7 +96,9 @@ function Progress({ steps }: { steps: Arrangements['progress'] }) {
 /** With `isFirst` it shows only the recommendation, which leaves the choice to the cluster. */
 export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   const w = words.value;
-  const path = `/murmur/arrangements?language=${spoken.value}&first=${isFirst}` as const;
+  // English may be only the page's default, so it leaves the language to the household.
+  const language = spoken.value === 'en' ? '' : spoken.value;
+  const path = `/murmur/arrangements?language=${language}&first=${isFirst}` as const;
   const [view, setView] = useState<Arrangements>();
   const [lost, setLost] = useState<Failure>();
   const { attempt, isBusy, failure } = useAttempt();
