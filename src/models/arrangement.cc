@@ -400,7 +400,8 @@ Sentence Planner::why_not_better(std::string_view languages) const {
   }
   const std::optional<Arrangement> chosen = recommend(languages);
   if (!chosen || rank(chosen->model) == models_.size()) { return {}; }
-  const KnownModel& model = models_[rank(chosen->model)];
+  const auto better = std::span(models_).subspan(rank(chosen->model));
+  const KnownModel& model = *std::ranges::min_element(better, {}, &KnownModel::file_bytes);
   const std::string download = rounded_up_size(model.download_bytes());
   if (!has_language(model.claims, languages) && merit_of(*chosen, languages).knows_languages) {
     return say("better_language", model.name);

@@ -63,7 +63,7 @@ class Planner {
 
   /// Returns the arrangement with the greatest Merit.
   [[nodiscard]] std::optional<Arrangement> recommend(std::string_view languages) const;
-  /// Says why the next better model is not recommended; empty if there is none.
+  /// Says why the smallest better model is not recommended; empty if there is none.
   [[nodiscard]] Sentence why_not_better(std::string_view languages) const;
   /// Returns at most three, from quick to best, with the recommended one. Each is clearly faster
   /// than those that are better.

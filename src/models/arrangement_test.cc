@@ -70,7 +70,7 @@ TEST(Planner, EachHouseholdGetsAModelOfItsClassAndLearnsWhyNoBetterOne) {
     std::string reason;
   };
   for (const Row& row :
-       std::vector<Row>{{{laptop}, "qwen3.5-4b", "but would write only"},
+       std::vector<Row>{{{laptop}, "qwen3.5-4b", "qwen3.5-9b is better, but would write only"},
                         {{pi}, "gemma-4-e2b-it", "but would write only"},
                         {{with_card(housemate("pc", 15, 20), 12, 300)},
                          "gemma-4-26b-it",

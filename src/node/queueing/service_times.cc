@@ -52,7 +52,10 @@ constexpr double kBreak = 2;
 void blend(double& average, std::uint32_t tokens, Duration time) {
   if (time <= Duration::zero()) { return; }
   const double speed = tokens / to_seconds(time);
-  average = average == 0 ? speed : (1 - kJobWeight) * average + kJobWeight * speed;
+  // A cold engine and other programs only slow a job down, so a clearly faster one is nearer the
+  // truth.
+  const double weight = speed > 1.2 * average ? 0.75 : kJobWeight;
+  average = average == 0 ? speed : (1 - weight) * average + weight * speed;
 }
 
 }  // namespace

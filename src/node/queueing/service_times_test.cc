@@ -54,6 +54,14 @@ TEST(TokenSpeeds, IgnoreSmallChangesWhileAJobRuns) {
   EXPECT_DOUBLE_EQ(speeds.decode(), 100);
 }
 
+TEST(TokenSpeeds, SoonForgetASlowFirstJob) {
+  TokenSpeeds speeds;
+  speeds.record(100, 2s, 101, 2s);
+  speeds.record(100, 1s, 101, 1s);
+  EXPECT_GT(speeds.prefill(), 85);
+  EXPECT_GT(speeds.decode(), 85);
+}
+
 TEST(TokenSpeeds, AStallInAVeryShortAnswerDoesNotLast) {
   TokenSpeeds speeds;
   speeds.record(100, 1s, 81, 10s);
