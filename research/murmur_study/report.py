@@ -8,6 +8,7 @@ import re
 import shutil
 from collections.abc import Mapping, Sequence
 
+from murmur_study import ways
 from murmur_study.abstract import abstract
 from murmur_study.files import write_whole
 from murmur_study.section import Section
@@ -17,6 +18,7 @@ STYLE = """
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
 svg { max-width: 100%; height: auto }
 figcaption { color: #555; margin: 0.5rem 0 }
+th, td { text-align: left; padding: 0.2rem 1rem 0.2rem 0 }
 figure { margin: 1.5rem 0 }
 """
 
@@ -52,6 +54,20 @@ def findings_of(section: Section) -> str:
     return " ".join(filter(None, [section.headline, *section.findings]))
 
 
+def markdown_table(rows: Sequence[Sequence[str]]) -> str:
+    lines = [*rows[:1], *(["---"] * len(it) for it in rows[:1]), *rows[1:]]
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
+
+
+def html_table(rows: Sequence[Sequence[str]]) -> str:
+    def line(cells: Sequence[str], tag: str) -> str:
+        texts = (html.escape(it.replace("`", "")) for it in cells)
+        return "<tr>" + "".join(f"<{tag}>{it}</{tag}>" for it in texts) + "</tr>"
+
+    lines = [line(cells, "td" if number else "th") for number, cells in enumerate(rows)]
+    return f"<table>{''.join(lines)}</table>" if rows else ""
+
+
 def download(name: str, text: str, label: str = "") -> str:
     data = base64.b64encode(text.encode()).decode()
     link = f'<a download="{name}" href="data:text/plain;base64,{data}">'
@@ -66,12 +82,15 @@ def html_report(sections: Sections, about: Json, files: Sequence[pathlib.Path], 
         coded = (re.sub(r"`([^`]+)`", r"<code>\1</code>", html.escape(text)) for text in texts)
         return [f"<p>{text}</p>" for text in coded if text]
 
-    parts = [f"<h1>{TITLE}</h1><h2>Summary</h2>", *paragraphs(abstract(sections.values(), about))]
+    question, *answers = abstract(sections.values(), about)
+    parts = [f"<h1>{TITLE}</h1><h2>Summary</h2>", *paragraphs([question])]
+    parts += [html_table(ways.table(sections.values())), *paragraphs([ways.LEGEND, *answers])]
     parts.append(" · ".join(f'<a href="#{slug(title, "-")}">{title}</a>' for title in sections))
     for title, section in sections.items():
         parts += [f'<h2 id="{slug(title, "-")}">{title}</h2>', *paragraphs([section.question])]
         for caption, svg in section.figures.items():
             parts.append(f"<figure>{svg}<figcaption>{html.escape(caption)}</figcaption></figure>")
+        parts.append(html_table(section.shown))
         parts += paragraphs([findings_of(section), " ".join(section.notes)])
         for caption, frame in section.tables.items():
             parts.append(download(f"{slug(caption)}.csv", frame.to_csv(index=False), caption))
@@ -105,6 +124,7 @@ def write_section(folder: pathlib.Path, title: str, section: Section) -> list[st
         name = f"tables/{slug(caption)}.csv"
         frame.to_csv(folder / name, index=False)
         links.append(f"[{caption}]({name})")
+    parts.append(markdown_table(section.shown))
     return [*parts, findings_of(section), " ".join(section.notes), " · ".join(links)]
 
 
@@ -123,7 +143,9 @@ def write_markdown(
         shutil.copy(file, folder / "records")
     write_whole(folder / ABOUT_FILE, json.dumps(about, indent=2) + "\n")
     contents = " · ".join(f"[{title}](#{slug(title, '-')})" for title in sections)
-    parts = [f"# {TITLE}", "## Summary", *abstract(sections.values(), about), contents]
+    question, *answers = abstract(sections.values(), about)
+    table = markdown_table(ways.table(sections.values()))
+    parts = [f"# {TITLE}", "## Summary", question, table, ways.LEGEND, *answers, contents]
     for title, section in sections.items():
         parts += write_section(folder, title, section)
     parts += ["## Method", *method(about, remark)]

@@ -37,6 +37,7 @@ class Section:
     estimates: dict = dataclasses.field(default_factory=dict)  # mean, low, high, for abstract.py
     findings: list = dataclasses.field(default_factory=list)  # sentences, each with an interval
     figures: dict = dataclasses.field(default_factory=dict)  # SVG by caption
+    shown: list = dataclasses.field(default_factory=list)  # rows of a small table, the heads first
     tables: dict = dataclasses.field(default_factory=dict)  # data frames by caption, for CSV files
     notes: list = dataclasses.field(default_factory=list)  # how it was measured, what is missing
 
@@ -58,6 +59,11 @@ class Section:
         section = cls(**json.loads(file.read_text()))
         section.tables = {name: pandas.DataFrame(table) for name, table in section.tables.items()}
         return section
+
+
+def rows_of(estimates, subject, unit):
+    """Returns a table for Section.shown, with a row for each estimate."""
+    return [[subject, unit], *([name, str(it)] for name, it in estimates.items())]
 
 
 def points(one, name="mean"):

@@ -170,6 +170,10 @@ def sections_in(folder):
     }
 
 
+def prose(page):
+    return re.sub(r"(?m)^\|.*", "", page)
+
+
 class PageTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -186,8 +190,7 @@ class PageTest(unittest.TestCase):
         return (folder / "README.md").read_text()
 
     def test_the_page_is_short_and_each_question_has_one_figure(self):
-        self.assertLess(len(self.page.split()), 2200)
-        self.assertNotIn("|", self.page)
+        self.assertLess(len(prose(self.page).split()), 2200)
         for name, section in self.sections.items():
             self.assertEqual(len(section.figures), 1, name)
         for link in re.findall(r"\]\(([^#.][^)]*)\)", self.page):
@@ -195,7 +198,7 @@ class PageTest(unittest.TestCase):
 
     def test_the_summary_is_short_has_rounded_findings_and_precedes_the_map(self):
         _, summary, first, *_ = self.page.split("\n## ")
-        self.assertLess(len(summary.split()), 320)
+        self.assertLess(len(prose(summary).split()), 380)
         self.assertTrue(first.startswith("The map"))
         self.assertNotRegex(summary, INTERVAL)
         for finding in (
@@ -206,6 +209,13 @@ class PageTest(unittest.TestCase):
             "merge the answers raised accuracy by about 25 points",
         ):
             self.assertIn(finding, summary)
+
+    def test_the_summary_sets_the_ways_against_their_axes_and_leaves_gaps_empty(self):
+        cells = [it.split(" | ") for it in self.page.split("\n## ")[1].splitlines() if "|" in it]
+        rows = {it[0].removeprefix("| "): it[1:] for it in cells}
+        self.assertEqual(rows["merged answers (`moa`)"][1], "3")
+        self.assertEqual(rows["llama.cpp's RPC"][4], "0 of 10 |")
+        self.assertEqual(rows["guessing"][2], "")
 
     def test_each_main_finding_stands_once_and_with_its_interval(self):
         for section in self.sections.values():

@@ -118,7 +118,11 @@ std::optional<Arrangement> Planner::best_way(const KnownModel& model) const {
     for (const bool takes_new_lenders : {false, true}) {
       // A split is never better than a faster whole model, whatever limit that exceeds.
       auto way = lent(model, writer, takes_new_lenders);
-      if (way && way->seconds() < least_s) { ways.push_back(*std::move(way)); }
+      if (!way || way->seconds() >= least_s) { continue; }
+      ways.push_back(*way);
+      for (const Housemate& guesser : members_) {
+        if (Arrangement helped = *way; add_guesser(helped, guesser)) { ways.push_back(helped); }
+      }
     }
   }
   const auto best = std::ranges::max_element(ways, {}, [&](const Arrangement& it) {
@@ -187,23 +191,31 @@ std::optional<Arrangement> Planner::whole(const KnownModel& model, const Housema
   const std::optional<Excess> excess = excess_of(writer, model);
   if (!excess) { return std::nullopt; }
   Arrangement plan = written_by(model, *alone(writer, model), *excess);
-  const bool keeps_limits = excess == Excess::None;
-  if (guesser != nullptr) {
-    // Many default answers have temperature 0, at which a GPU takes no guesses either.
-    if (writer.refuses_guesses || writer.device.card) { return std::nullopt; }
-    const KnownModel* const draft = known(model.guesser);
-    if (draft == nullptr || !guesser->helps) { return std::nullopt; }
-    const std::optional<split::Placement>& drafting = alone(*guesser, *draft);
-    const bool is_alone = holds(*guesser, *draft, keeps_limits);
-    if (!drafting || !(is_alone || holds(*guesser, model, keeps_limits, draft))) { return {}; }
-    const double away_s = std::max(writer.device.round_trip_s, guesser->device.round_trip_s);
-    const double lead = 1 / (plan.tokens_per_s * ((1 / drafting->tokens_per_s) + away_s));
-    plan.tokens_per_s *= gain_of_drafts(model, *draft, lead);
-    Part& part = plan.parts.emplace_back(Part{guesser->device.name, {"guess"}, plan.model});
-    (is_alone ? part.model : part.guesser) = draft->name;
-  }
+  if (guesser != nullptr && !add_guesser(plan, *guesser)) { return std::nullopt; }
   if (!writer.device.card) { add_readers(plan, writer, guesser); }
   return plan;
+}
+
+bool Planner::add_guesser(Arrangement& plan, const Housemate& guesser) const {
+  const Housemate& writer = writer_of(plan);
+  const KnownModel& model = *known(plan.model);
+  const KnownModel* const draft = known(model.guesser);
+  const bool is_busy = std::ranges::count(plan.parts, guesser.device.name, &Part::device) > 0;
+  // Many default answers have temperature 0, at which a GPU takes no guesses either.
+  if (writer.refuses_guesses || writer.device.card || draft == nullptr || !guesser.helps ||
+      is_busy || (plan.is_split() && model.dimensions.state_bytes > 0)) {
+    return false;
+  }
+  const bool keeps_limits = plan.excess == Excess::None;
+  const std::optional<split::Placement>& drafting = alone(guesser, *draft);
+  const bool is_alone = holds(guesser, *draft, keeps_limits);
+  if (!drafting || !(is_alone || holds(guesser, model, keeps_limits, draft))) { return false; }
+  const double away_s = std::max(writer.device.round_trip_s, guesser.device.round_trip_s);
+  const double lead = 1 / (plan.tokens_per_s * ((1 / drafting->tokens_per_s) + away_s));
+  plan.tokens_per_s *= gain_of_drafts(model, *draft, lead);
+  Part& part = plan.parts.emplace_back(Part{guesser.device.name, {"guess"}, plan.model});
+  (is_alone ? part.model : part.guesser) = draft->name;
+  return true;
 }
 
 /// Shares the prefill as apps/engine/together does: a pipeline that takes a step to reach each
@@ -265,8 +277,17 @@ std::optional<Arrangement> Planner::lent(const KnownModel& model, const Housemat
       !writer.can_have(model) || download > writer.disk_bytes || writer.device.speeds.empty()) {
     return std::nullopt;
   }
+  const split::ModelShape shape = estimate_shape(as_held(writer, model));
   std::vector<split::Device> lenders;
+  // The head keeps its present lenders if it can, so the plan must not give them other work.
+  std::vector<split::Share> present{
+      {writer.device.name, static_cast<std::uint32_t>(shape.layers.size())}};
   for (const Housemate& it : members_) {
+    if (writer.model == model.name && it.lends_to == writer.device.name &&
+        it.lent_layers <= present[0].layers) {
+      present.push_back({it.device.name, it.lent_layers});
+      present[0].layers -= it.lent_layers;
+    }
     split::Device lender = it.device;
     lender.round_trip_s = std::max(lender.round_trip_s, writer.device.round_trip_s);
     lender.bytes = it.lendable_bytes;
@@ -279,8 +300,7 @@ std::optional<Arrangement> Planner::lent(const KnownModel& model, const Housemat
   if (lenders.empty()) { return std::nullopt; }
   std::ranges::stable_sort(lenders, std::greater(), &split::Device::bytes);
   lenders.resize(std::min(lenders.size(), kLendersMax));
-  const auto result =
-      split::place(estimate_shape(as_held(writer, model)), writer.tokens, writer.device, lenders);
+  const auto result = split::place(shape, writer.tokens, writer.device, lenders, present);
   const auto* const placed = std::get_if<split::Placement>(&result);
   if (placed == nullptr) { return std::nullopt; }
   const Excess excess = takes_new_lenders ? Excess::Lender : Excess::None;

@@ -45,6 +45,8 @@ struct Housemate {
   bool has_guesser = false;
   std::vector<std::string> stored = {};
   bool refuses_guesses = false;  ///< as a writer on its processor, at temperature 0
+  std::string lends_to = {};     ///< the head for which it holds `lent_layers` now
+  std::uint32_t lent_layers = 0;
   /// The figures of the models that its owner has brought. No other device gets their files.
   std::vector<KnownModel> own_models = {};
   std::vector<std::string> newer_models = {};  ///< those of its catalogue with KnownModel::is_newer
@@ -101,6 +103,8 @@ class Planner {
                            const KnownModel* guesser = nullptr) const;
   [[nodiscard]] std::optional<Arrangement> whole(const KnownModel& model, const Housemate& writer,
                                                  const Housemate* guesser) const;
+  /// Returns false, and changes nothing, if that member cannot guess for the plan's writer.
+  [[nodiscard]] bool add_guesser(Arrangement& plan, const Housemate& guesser) const;
   void add_readers(Arrangement& plan, const Housemate& writer, const Housemate* guesser) const;
   [[nodiscard]] std::optional<Arrangement> lent(const KnownModel& model, const Housemate& writer,
                                                 bool takes_new_lenders) const;

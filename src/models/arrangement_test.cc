@@ -74,7 +74,7 @@ TEST(Planner, EachHouseholdGetsAModelOfItsClassAndLearnsWhyNoBetterOne) {
                         {{pi}, "gemma-4-e2b-it", "but would write only"},
                         {{with_card(housemate("pc", 15, 20), 12, 300)},
                          "gemma-4-26b-it",
-                         "half of the memory of pc"},
+                         "qwen3.8-27b is better"},
                         {{card}, "qwen3.8-27b", ""},
                         {{mac(32, 160)}, "qwen3.5-9b", "half of the memory of mac"},
                         {{mac(64, 320)}, "qwen3.8-27b", ""},
@@ -212,6 +212,21 @@ TEST(Planner, RecommendsASplitIfOwnersLendAndItIsFastEnough) {
   EXPECT_EQ(recommended_for(all).model, "qwen3-30b-a3b");
   for (Housemate& it : all) { it.device.round_trip_s = 0.2; }
   EXPECT_FALSE(recommended_for(all).is_split());
+}
+
+TEST(Planner, ASplitKeepsItsPresentLenderAndAFreeDeviceGuesses) {
+  std::vector all{housemate("a", 4, 20), housemate("b", 4, 20), housemate("c", 4, 20)};
+  for (Housemate& it : all) { it.lend_limit = 4 * kGB; }
+  all[0].model = "granite-3.3-8b";
+  for (const std::size_t lender : {1U, 2U}) {
+    std::vector now = all;
+    now[lender].lends_to = "a";
+    now[lender].lent_layers = 20;
+    now[3 - lender].memory_bytes = 8 * kGB;
+    const Arrangement plan = *Planner(now, catalogue()).with("granite-3.3-8b", "en");
+    EXPECT_EQ(plan.parts[1].device, now[lender].device.name);
+    EXPECT_EQ(plan.parts[2].roles.at(0), "guess");
+  }
 }
 
 Housemate random_housemate(Rng& rng, std::string name) {

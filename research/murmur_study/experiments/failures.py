@@ -155,9 +155,10 @@ def show(study, records):
             f"With moa, {survive[peers.JOINED]}% of the answers survive another device's death; "
             f"with plain RPC, {survive[peers.SPLIT]}%."
         )
+    section.shown = [["system", "seconds that a death costs"]]
     for name in survive:
         if late_s := delays_s(records, records.having(system=name, fault="dies", error="")):
-            section.findings.append(f"{name}: a death costs {estimate(late_s)} s.")
+            section.shown.append([name, str(estimate(late_s))])
     section.tables["Answers and lost time for each fault"] = table(records, deaths)
     section.notes.append(
         f"Each system meets {min(len(deaths[name]) for name in survive)} deaths, early in an "

@@ -3,7 +3,7 @@
 import dataclasses
 
 from murmur_study.experiments import peers
-from murmur_study.section import Section, intervals
+from murmur_study.section import Section, intervals, rows_of
 from murmur_study.turns import ratio
 
 RTT_MS = 25.5
@@ -28,11 +28,10 @@ def show(study, records):
     if slower:
         caption = "Time for an answer, relative to a good link"
         section.figures[caption] = intervals(slower, "times as long", reference=1)
-        told = "; ".join(f"{factor} for {name}" for name, factor in slower.items())
-        section.findings.append(f"The time of an answer changes by a factor of {told}.")
+        section.shown = rows_of(slower, "system", "time for an answer, relative to a good link")
         own, plain = (records.having(system=it, link="poor") for it in (peers.LENT, peers.SPLIT))
         if lead := ratio(own, plain, "tokens_per_s", "prompt"):
-            section.findings.append(f"There Murmur's split writes {lead} times as fast as RPC.")
+            section.headline = f"On the poor link, the split writes {lead} times as fast as RPC."
         section.notes.append(
             "The poor link has {mbit_per_s} Mbit/s and {jitter_ms} ms of jitter, and loses "
             "{loss:.0%} of the packets. Both have a round trip of {} ms.".format(RTT_MS, **POOR)

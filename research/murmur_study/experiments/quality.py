@@ -12,7 +12,7 @@ import who_knows
 from murmur_study import abstract
 from murmur_study.model_files import listed
 from murmur_study.report import slug
-from murmur_study.section import Section, intervals, points
+from murmur_study.section import Section, intervals, points, rows_of
 from murmur_study.study import BUNDLED_QUESTIONS
 from testbed.namespaces import ending_with_us
 from testbed.say import say
@@ -170,8 +170,7 @@ def show(study, records):
         section.tables[f"Accuracy on {row['dataset']}"] = table_of_orders(row["orders"])
     if gains:
         section.figures["Gain over the best model"] = intervals(gains, "points of accuracy")
-        told = "; ".join(f"{gain} on {name}" for name, gain in gains.items())
-        section.headline = f"The gain over the best model alone, in points, is {told}."
+        section.shown = rows_of(gains, "questions", "points over the best model alone")
         section.estimates = {abstract.CHOOSING + name: tuple(it) for name, it in gains.items()}
     else:
         section.notes.append("This needs `--recorded`, or `--dataset` with several models.")

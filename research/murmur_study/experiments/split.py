@@ -5,7 +5,7 @@ import pandas
 from murmur_study import abstract
 from murmur_study.experiments import peers
 from murmur_study.records import Records
-from murmur_study.section import Section, intervals
+from murmur_study.section import Section, intervals, rows_of
 from murmur_study.study import Study
 from murmur_study.turns import ratio
 
@@ -47,9 +47,8 @@ def show(study: Study, records: Records) -> Section:
             f"On 2 devices Murmur writes {speed} times as fast as plain RPC, which sends {sent} "
             "times the bytes."
         )
-    told = "; ".join(f"{kept[it]} for {it.partition(',')[0]}" for it in OVER_TWO if it in kept)
-    if told:
-        section.findings.append(f"On 2 devices, the speed relative to one device is {told}.")
+    if over_two := {it: kept[it] for it in OVER_TWO if it in kept}:
+        section.shown = rows_of(over_two, "system", "speed, relative to one device")
     section.tables[f"Splits at {rtt_ms:g} ms"] = pandas.DataFrame(
         {
             "system": name,

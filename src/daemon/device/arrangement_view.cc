@@ -129,6 +129,8 @@ constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
   member("has_guesser", report.facts.has_guesser);
   member("stored", report.facts.stored);
   member("refuses_guesses", report.facts.refuses_guesses);
+  member("lends_to", report.facts.lends_to);
+  member("lent_layers", report.facts.lent_layers);
   member("own_models", report.facts.own_models, kFigureMembers);
   member("newer_models", report.facts.newer_models);
   member("unwanted", report.facts.unwanted);

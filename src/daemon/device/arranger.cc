@@ -127,6 +127,10 @@ HousemateReport Arranger::report() {
         lending::offer_bytes({.total_bytes = it.memory_bytes, .free_bytes = free}, UINT64_MAX);
   }
   it.lend_limit = lends.limit_bytes;
+  if (lends.lease) {
+    it.lends_to = lends.lease->head;
+    it.lent_layers = static_cast<std::uint32_t>(lends.lease->terms.layers);
+  }
   it.keeps_model = !host_.model.path();
   it.helps = !it.keeps_model && !config.memory_bytes && config.engine_program.empty();
   it.has_guesser = engine.has_guesser;

@@ -49,13 +49,13 @@ constexpr std::uint32_t kWrittenTokensMin = 8;
 constexpr Duration kLately = std::chrono::seconds(2);
 constexpr double kBreak = 2;
 
-void blend(double& average, std::uint32_t tokens, Duration time) {
+/// A job counts by its tokens, so a short or cold first one soon fades. `seen` sums them.
+void blend(double& average, double& seen, std::uint32_t tokens, Duration time) {
+  constexpr double kUsualTokens = 64;
   if (time <= Duration::zero()) { return; }
-  const double speed = tokens / to_seconds(time);
-  // A cold engine and other programs only slow a job down, so a clearly faster one is nearer the
-  // truth.
-  const double weight = speed > 1.2 * average ? 0.75 : kJobWeight;
-  average = average == 0 ? speed : (1 - weight) * average + weight * speed;
+  seen += tokens;
+  const double weight = std::max(tokens / seen, kJobWeight * std::min(tokens / kUsualTokens, 1.0));
+  average = (1 - weight) * average + weight * tokens / to_seconds(time);
 }
 
 }  // namespace
@@ -78,9 +78,11 @@ void TokenSpeeds::wrote(std::uint32_t tokens, Duration time) {
 
 void TokenSpeeds::record(std::uint32_t prompt_tokens, Duration prefill_time,
                          std::uint32_t completion_tokens, Duration decode_time) {
-  if (prompt_tokens >= kReadTokensMin) { blend(prefill_, prompt_tokens, prefill_time); }
+  if (prompt_tokens >= kReadTokensMin) {
+    blend(prefill_, tokens_read_, prompt_tokens, prefill_time);
+  }
   if (completion_tokens > kWrittenTokensMin) {  // the first token is part of the prefill
-    blend(decode_, completion_tokens - 1, decode_time);
+    blend(decode_, tokens_written_, completion_tokens - 1, decode_time);
     decode_before_ = decode_;
   }
   decode_ = decode_before_;

@@ -85,6 +85,8 @@ class TokenSpeeds {
   double decode_ = 0;
   double best_decode_ = 0;    // at the end of a job
   double decode_before_ = 0;  // the job that began last
+  double tokens_read_ = 0;
+  double tokens_written_ = 0;
   std::uint32_t tokens_lately_ = 0;
   Duration time_lately_{0};
 };

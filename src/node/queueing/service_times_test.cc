@@ -21,7 +21,7 @@ TEST(TokenSpeeds, AreThoseOfTheOnlyJob) {
 
 TEST(TokenSpeeds, FollowSlowly) {
   TokenSpeeds speeds;
-  speeds.record(100, 1s, 101, 1s);
+  for (int job = 0; job < 10; ++job) { speeds.record(100, 1s, 101, 1s); }
   speeds.record(100, 2s, 101, 2s);
   EXPECT_DOUBLE_EQ(speeds.prefill(), 95);
   EXPECT_DOUBLE_EQ(speeds.decode(), 95);
@@ -54,10 +54,10 @@ TEST(TokenSpeeds, IgnoreSmallChangesWhileAJobRuns) {
   EXPECT_DOUBLE_EQ(speeds.decode(), 100);
 }
 
-TEST(TokenSpeeds, SoonForgetASlowFirstJob) {
+TEST(TokenSpeeds, SoonForgetAShortFirstJob) {
   TokenSpeeds speeds;
-  speeds.record(100, 2s, 101, 2s);
-  speeds.record(100, 1s, 101, 1s);
+  speeds.record(40, 1s, 11, 1s);
+  speeds.record(200, 2s, 101, 1s);
   EXPECT_GT(speeds.prefill(), 85);
   EXPECT_GT(speeds.decode(), 85);
 }
