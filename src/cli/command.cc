@@ -11,9 +11,9 @@
 #include "models/catalogue.h"
 #include "platform/desktop.h"
 #include "platform/file.h"
-#include "platform/files.h"
 #include "platform/process.h"
 #include "platform/terminal.h"
+#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {
@@ -121,8 +121,8 @@ void read_owners_catalogue() {
   const Result<std::string> folder = daemon::default_data_folder();
   const std::string path = folder ? *folder + "/catalogue.toml" : "";
   if (!platform::status_of(path)) { return; }
-  const auto text = read_file(path, 1U << 20U);
-  auto all = text ? models::read_catalogue(*text) : Error{"it cannot be read, or is over 1 MB"};
+  const auto text = read_text_file(path, 1U << 20U);
+  auto all = text ? models::read_catalogue(*text) : text.error();
   if (all) { return models::set_catalogue(*std::move(all)); }
   std::cerr << "murmur: " << path << ": " << printable(all.error().message)
             << "; until that is mended, only the built-in catalogue counts\n";

@@ -70,7 +70,7 @@ class Pull {
   [[nodiscard]] std::optional<Result<Pulled>> copy_without_hub(std::vector<PullPlan> copies);
   [[nodiscard]] std::optional<Result<Pulled>> copy(std::vector<PullPlan> copies);
   [[nodiscard]] Result<Pulled> carry_out(PullPlan plan);
-  /// Registers the plan's model if its owner has the very file already, here or in another program.
+  /// Registers the plan's model if its very file is here under its name, or in another program.
   void adopt_own_files(const PullPlan& plan);
 
   [[nodiscard]] Result<PullPlan> plan(const HubReference& wanted, const Listing& listed);
@@ -260,9 +260,6 @@ void Pull::adopt_own_files(const PullPlan& plan) {
   const std::optional<StoredModel> stored = store_.find(plan.manifest.name);
   if (plan.manifest.source().empty() || (stored && stored->manifest)) { return; }
   std::vector<std::string> paths;
-  for (const StoredModel& it : store_.models()) {
-    if (!it.manifest) { paths.push_back(it.path); }
-  }
   for (const FoundModel& it : stored ? std::vector<FoundModel>() : find_elsewhere(store_)) {
     for (const auto& [path, link] : files_of(it)) { paths.push_back(path); }
   }
@@ -285,6 +282,7 @@ void Pull::adopt_own_files(const PullPlan& plan) {
   for (const std::string& path : same) {
     const PlannedFile& file = plan.files[adopted.files.size()];
     if (!store_.link_as(file.name, path)) { return; }
+    if (auto begun = PartFile::open(store_.path_of(file.name))) { begun->discard(); }
     adopted.files.push_back({file.name, *file.bytes, file.sha256});
     callbacks_.say("using " + path + ", which is the same file");
   }

@@ -121,7 +121,10 @@ int cancel_arrangement(const ArrangeOptions& arrange) {
   const auto json = fetch_for("arrange", arrange.node, std::move(request));
   if (!json) { return json.error(); }
   Output(platform::kOutput)
-      .write(arrange.json ? *json + "\n" : "cancelled; each device keeps the model that it has\n");
+      .write(arrange.json
+                 ? *json + "\n"
+                 : "no change is under way now, and each device keeps its model; murmur models\n"
+                   "lists unfinished downloads, and murmur rm deletes them\n");
   return kDone;
 }
 

@@ -317,7 +317,10 @@ constexpr const char* kDataHelp =
 std::string stored_name(const models::Store& store, const std::string& name) {
   if (const auto found = store.find(name)) { return found->name; }
   for (const models::UnfinishedModel& model : store.unfinished()) {
-    if (models::is_same_name(model.name, models::stem_of(name))) { return model.name; }
+    if (models::is_same_name(model.name, models::stem_of(name)) ||
+        models::planned_name(model.name) == name) {
+      return model.name;
+    }
   }
   return {};
 }

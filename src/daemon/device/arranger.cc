@@ -428,6 +428,9 @@ asio::awaitable<bool> Arranger::ask_owner(asio::io_context& io) {
   const std::string languages = household_languages();
   ArrangementsView shown = view(Purpose::FirstOffer, languages);
   std::string text = "\nrecommended: " + arrangement_text(*plan);
+  if (const models::FoundModel* const own = own_file(plan->model)) {
+    text += "That is your own " + printable(own->label) + ".\n";
+  }
   if (plan->is_recommended && !shown.reason.empty()) { text += printable(shown.reason) + "\n"; }
   text += own_models_text(shown.own_models, true) +
           "Press Enter to take it, and to leave this device's model to the cluster from now on.\n";

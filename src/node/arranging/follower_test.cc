@@ -206,7 +206,7 @@ class Household {
           .lends_to = it.lends_to};
       if (const auto action = it.follower->next(now_, it.heard, own)) { obey(it, *action); }
       it.stored = it.follower->record();
-      it.has_unloaded = it.has_unloaded && !(it.stored.is_done && it.follower->part() != nullptr);
+      if (it.stored.is_done && it.follower->part() != nullptr) { it.has_unloaded = false; }
     }
   }
 
