@@ -15,7 +15,7 @@ namespace {
 
 struct ArrangeOptions {
   NodeFlags node;
-  // English is also what a device without a locale says, so it leaves the choice to the household.
+  // A device without a locale says English too, so that leaves the language to the household.
   std::string language = user_language() == "en" ? "" : user_language();
   std::string choice;  // empty: only look
   bool json = false;
@@ -33,8 +33,12 @@ Result<ArrangeOptions, Stop> parse_arrange(const CommandLine& line) {
        "and cancel ends a change that is under way.",
        "[FLAGS] [quick|recommended|best|cancel|MODEL]", "murmur arrange\nmurmur arrange best"});
   add_node_flags(options, arrange.node);
-  options.add({"--language", "CODE", "The language in which you ask, such as de"},
-              text_into(arrange.language));
+  FlagValue language = text_into(arrange.language);
+  language.default_text = user_language();
+  options.add({"--language", "CODE",
+               "The language in which you ask, such as de; without it, English is added to the "
+               "household's"},
+              language);
   options.add_switch("--json", arrange.json, "Print the node's answer as JSON, and do not wait");
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }

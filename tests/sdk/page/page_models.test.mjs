@@ -41,8 +41,8 @@ async function assertFitsPhone(page) {
 }
 
 test('every strength in the catalogue has words in every language', { skip }, async () => {
-  const source = readFileSync(join(web, '../src/engine/families.h'), 'utf8');
-  const codes = [...source.matchAll(/[,=]\s+\{"([a-z ]+)",/g)].flatMap((it) => it[1].split(' '));
+  const source = readFileSync(join(web, '../src/models/catalogue.toml'), 'utf8');
+  const codes = [...source.matchAll(/^good_at = "(.+)"/gm)].flatMap((it) => it[1].split(' '));
   assert.ok(codes.includes('reasoning'));
   for (const { modelStrengths } of Object.values(await pageModule('words/models.ts'))) {
     assert.deepEqual(Object.keys(modelStrengths).sort(), [...new Set(codes)].sort());
