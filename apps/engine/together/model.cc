@@ -48,6 +48,7 @@ double Pace::layer_s() {
 bool can_be_shared(const llama_model* weights) {
   const std::string architecture = metadata(weights, "general.architecture");
   const std::string experts = metadata(weights, architecture + ".expert_count");
+  if (architecture == "lfm3") { return false; }  // a partner's first step fails in some shapes
   return !engine::architecture_of(architecture, !experts.empty() && experts != "0").name.empty();
 }
 

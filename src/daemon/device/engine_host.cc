@@ -161,7 +161,8 @@ Result<std::unique_ptr<EngineHost>> host_script(asio::any_io_executor executor,
 /// Sets the paths of the small model and of the MTP head. The files' contents say what they are.
 void find_guessers(const NodeConfig& config, const engine::GgufSummary& model,
                    engine::EngineConfig& engine) {
-  const bool has_mtp = engine::architecture_of(model.architecture, false).has_mtp;
+  const bool has_mtp =
+      engine::architecture_of(model.architecture, model.architecture.ends_with("moe")).has_mtp;
   const auto is_head = [&](const std::string& path) {
     const auto file = engine::check_gguf(path);
     return file && file->architecture == model.architecture + "-assistant" &&

@@ -158,7 +158,8 @@ for (const [architecture, ...traits] of table.map((it) => it.split(' '))) {
 
     await t.test('it keeps its cache over thoughts and tools', () => keepsItsCache(desk, plain));
 
-    await t.test('it reads together', async () => {
+    const readsAlone = architecture === 'lfm3' && 'LFM3 reads alone';
+    await t.test('it reads together', { skip: readsAlone }, async () => {
       await start(t, 'attic', desk, [model]);
       await knows('attic');
       const messages = [turn('user', 700)];
