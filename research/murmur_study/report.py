@@ -43,7 +43,7 @@ def method(about: Json, remark: str) -> list[str]:
         text += " This is a run with `--quick`: its samples are small, and its intervals wide."
     if settings.get("16 bits for each weight"):
         text += " Where systems are compared, that model has 16 bits for each weight, as in vLLM."
-    return [text, remark] if remark else [text]
+    return [text, ways.METHOD, remark] if remark else [text, ways.METHOD]
 
 
 def slug(text: str, between: str = "_") -> str:

@@ -21,11 +21,12 @@ HEADS = [
     "each device needs",
     "answers that survive a death",
 ]
-LEGEND = (
-    "Times and tokens/s are relative to one device, and links have a round trip of 5 ms. "
-    "`auto`, `moa` and the figures for three users have three devices, and the others two. "
-    "Guessing was timed with a larger model, and without its prompt. Reading together is the wait "
-    "for the first word after 1,500 tokens, with bytes for each of those, from research/waiting.py."
+LEGEND = "Times and tokens/s are relative to one device. The last section says how each was taken."
+METHOD = (
+    "In the summary's table, links have a round trip of 5 ms. `auto`, `moa` and the figures for "
+    "three users have three devices, and the others two. Guessing was timed with a larger model, "
+    "and without its prompt. Reading together is the wait for the first word after 1,500 tokens, "
+    "with the bytes for each of those, from `research/waiting.py`."
 )
 ALONE = "one device"
 GUESSING = "Murmur, a second device guesses"

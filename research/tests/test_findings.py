@@ -198,7 +198,7 @@ class PageTest(unittest.TestCase):
 
     def test_the_summary_is_short_has_rounded_findings_and_precedes_the_map(self):
         _, summary, first, *_ = self.page.split("\n## ")
-        self.assertLess(len(prose(summary).split()), 380)
+        self.assertLess(len(prose(summary).split()), 320)
         self.assertTrue(first.startswith("The map"))
         self.assertNotRegex(summary, INTERVAL)
         for finding in (
