@@ -52,8 +52,9 @@ const distance = (a, b) => Math.max(...a.odds.map((it, i) => Math.abs(it - b.odd
 const rounding = 0.015;
 const assertSame = (a, b) => assert.ok(distance(a, b) < rounding, `${a.odds} are not ${b.odds}`);
 
-for (const family of Object.keys(families).filter((it) => it !== 'lfm3')) {
-  test(`${family} gives the probabilities of one device`, async (t) => {
+for (const family of Object.keys(families)) {
+  const skip = family === 'lfm3' && "LFM3 reads alone, because a partner's first step can fail";
+  test(`${family} gives the probabilities of one device`, { skip }, async (t) => {
     const model = familyModel(t, family, {}, { isDeep: true });
     const [desk, attic] = await household(t, model, { desk: always, attic: [], pi: [] });
     // The second text begins with most of the first, which the partners get from the cache.
