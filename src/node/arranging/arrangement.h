@@ -7,14 +7,14 @@
 
 #include "base/say.h"
 
-// What the planner (models/arrangement.h) offers, and what members tell each other of it.
+// The planner (models/arrangement.h) offers these arrangements, and members pass them on as orders.
 
 namespace murmur::arranging {
 
-/// What one device does in an arrangement.
+/// Describes one device's work in an arrangement.
 struct Part {
   std::string device;
-  /// Of "write", "guess", "read", "lend", "search" and "take_over".
+  /// Each role is "write", "guess", "read", "lend", "search" or "take_over".
   std::vector<std::string> roles = {};
   std::string model = {};               ///< empty: none
   std::string guesser = {};             ///< a draft model beside that

@@ -30,7 +30,7 @@ struct Member {
 };
 using Members = std::map<std::string, Member>;  ///< with this device, and without those that left
 
-/// What only the device itself knows.
+/// Holds the facts that only the device itself knows.
 struct Situation {
   std::vector<std::string> catalogue = {};  ///< the files that it may download
   std::vector<std::string> own_files = {};  ///< models that its owner has brought
@@ -55,7 +55,7 @@ class Follower {
   /// A split may fail because gossip has not brought the lenders' new offers yet.
   static constexpr std::uint32_t kLoadsMax = 3;
 
-  /// What must outlast the process. After a restart, a failed step gets one more try.
+  /// The caller stores this record. After a restart, a failed step gets one more try.
   struct Record {
     Order order = {};
     bool is_done = false;
