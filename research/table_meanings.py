@@ -26,7 +26,7 @@ from testbed.servers import ALL_THREADS, Server, engine_only, start_node
 from testbed.tables import print_table
 
 COLUMNS = pathlib.Path(__file__).with_name("household_tables") / "meanings.toml"
-SOURCE = COLUMNS.parents[2] / "src/answers/reading/table/meanings.cc"
+SOURCE = COLUMNS.parents[2] / "src/answers/reading/table/read/meanings.cc"
 FACTORS = {"out": -1, "failed": 0}
 SYSTEMS = ("list", "model", "both")
 

@@ -3,25 +3,32 @@
 
     research/tables.py --models MODEL.gguf MODEL.gguf --threads 1 --household --out home.jsonl
     research/tables.py --models MODEL.gguf --half held-out --rows 30 --out tables.jsonl
-    research/tables.py --models MODEL.gguf --public FOLDER --systems murmur alone --out wtq.jsonl
+    research/tables.py --models MODEL.gguf --public FILE --systems murmur alone --out wtq.jsonl
+    research/tables.py --models MODEL.gguf --household --replies FOLDER --out replayed.jsonl
 
 Each result is appended to --out at once, and the same command resumes and prints the table.
 """
 
 import argparse
 import collections
+import concurrent.futures
+import contextlib
+import json
 import os
 import pathlib
 import re
 import statistics
 import sys
 import tempfile
+import threading
 import tomllib
+from collections.abc import Iterator
 from typing import Any
 
 from ordinary_chats import DECLINES, WARNINGS
+from support.documents.recorder import CONTEXT, Recording, replaying
 from support.documents.sets import digest, holds, read_set
-from support.documents.systems import Alone, Murmur, Setup, System, Text, cluster
+from support.documents.systems import NO_THOUGHTS, Alone, Murmur, Setup, System, Text, cluster
 from support.documents.table_questions import Case, cases
 from support.documents.timing import read_text, timed
 from testbed.records import append, finished_in, read_records
@@ -31,11 +38,24 @@ Json = dict[str, Any]
 
 HOUSEHOLD = pathlib.Path(__file__).with_name("household_tables")
 DECLINES_IN_CHINESE = re.compile("没有|未提|无法|未给|未记")
+ANSWER_TOKENS = 400
+RECORDED_TOGETHER = 8  # an engine writes that many replies in little more time than one
 MARKS = ("right", "right, warned", "no number", "wrong, warned", "wrong")
 
 
-def public_cases(folder: pathlib.Path) -> list[Case]:
-    """Reads questions.jsonl in the format of documents.py. A right result has all its answers."""
+def public_cases(folder: pathlib.Path, half: str) -> list[Case]:
+    """Reads questions.jsonl in the format of documents.py. A right result has all its answers.
+
+    A file in place of the folder has `id`, `question`, `answers` and `csv` in each line. Its last
+    third is held out.
+    """
+    if folder.is_file():
+        lines = [json.loads(it) for it in folder.read_bytes().splitlines()]
+        cut = 2 * len(lines) // 3
+        return [
+            Case(it["id"], "en", "table.csv", it["csv"], it["question"], it["answers"])
+            for it in (lines[:cut] if half == "tune" else lines[cut:])
+        ]
     read = [(it, read_text(it.document)) for it in read_set(folder, "questions")]
     return [Case(it.name, "en", csv.name, csv.content, it.text, [*it.answers]) for it, csv in read]
 
@@ -82,23 +102,24 @@ def mark_of(record: Json) -> str:
     """Returns one of MARKS. A question that has no answer is right if it gets no number."""
     reading = record.get("reading", {})
     wanted = record["wanted"]
-    if "error" in record or not reading.get("found", True):
+    is_warned = any(it.get("id") in WARNINGS for it in reading.get("notes_coded", []))
+    if "error" in record or not (reading.get("found", True) or is_warned):
         return "right" if wanted is None and "error" not in record else "no number"
+    # After "No number", only the model's own reading counts.
+    answer = record["answer"]
+    answer = answer if reading.get("found", True) else answer.rpartition("\n\n")[2]
     lines = [it["cells"] for it in reading.get("result", [])]
     if wanted is None:
-        said = record["answer"]
-        is_right = not lines and bool(DECLINES.search(said) or DECLINES_IN_CHINESE.search(said))
+        is_right = not lines and bool(DECLINES.search(answer) or DECLINES_IN_CHINESE.search(answer))
     elif "household" in record["setting"]:
-        said = record["answer"]
-        said = said.partition("\n")[0] if " → " in said else said
+        said = answer.partition("\n")[0] if " → " in answer else answer
         is_right = len(lines) <= len(wanted) and all(states(said, it) for it in wanted)
     elif lines:
         is_right = len(lines) == len(wanted) and all(
             any(is_equal(cell, it) for cell in line) for line, it in zip(lines, wanted, strict=True)
         )
     else:
-        is_right = all(holds(record["answer"], [it]) for it in wanted)
-    is_warned = any(it.get("id") in WARNINGS for it in reading.get("notes_coded", []))
+        is_right = all(holds(answer, [it]) for it in wanted)
     return ("right" if is_right else "wrong") + (", warned" if is_warned else "")
 
 
@@ -116,30 +137,63 @@ def print_summary(records: list[Json]) -> None:
     print_table(["setting", "questions", "count", *MARKS, "median seconds"], lines)
 
 
-def run(options: argparse.Namespace) -> None:
-    """Asks all questions that --out lacks."""
-    asked = public_cases(options.public) if options.public else cases(options.half, options.rows)
+def open_trials(options: argparse.Namespace) -> list[tuple[str, str, Case]]:
+    """Returns the system, the setting and the case of each trial that --out lacks."""
     half = "exports-" * options.exports + options.half
     if options.household or options.exports:
-        asked = household_cases(half)
+        asked, source = household_cases(half), f"household, {half}"
+    elif options.public:
+        asked, source = public_cases(options.public, half), f"{options.public.stem}, {half}"
+    else:
+        asked, source = cases(half, options.rows), f"{half}, {options.rows} rows"
     kept = {it.name for it in sorted(asked, key=lambda it: digest(it.name))[: options.limit]}
-    source = options.public.name if options.public else f"{options.half}, {options.rows} rows"
-    if options.household or options.exports:
-        source = f"household, {half}"
     finished = finished_in(options.out)
-    with cluster(options.models, Setup(4096, options.threads, [])) as node:
-        for name in options.systems:
-            system: System = Alone(node, 400) if name == "alone" else Murmur(node, "murmur", 4000)
-            setting = f"{name}, {source}"
-            for case in asked:
+    return [
+        (name, f"{name}, {source}", case)
+        for name in options.systems
+        for case in asked
+        if case.name in kept and f"{name}, {source}/{case.name}" not in finished
+    ]
+
+
+def run(options: argparse.Namespace) -> None:
+    """Asks all questions that --out lacks. With --replies, several clusters share a model."""
+    trials = iter(open_trials(options))
+    lock = threading.Lock()
+    workers = RECORDED_TOGETHER if options.replies else 1
+    recordings = {
+        it: Recording(it, options.replies, workers) for it in options.models if options.replies
+    }
+
+    @contextlib.contextmanager
+    def engines(said: list[str]) -> Iterator[list[str]]:
+        with contextlib.ExitStack() as stack:
+            yield [stack.enter_context(replaying(recordings[it], said)) for it in options.models]
+
+    def work(_: int) -> None:
+        said: list[str] = []
+        with (
+            engines(said) if recordings else contextlib.nullcontext(options.models) as models,
+            cluster(models, Setup(CONTEXT, options.threads, [])) as node,
+        ):
+            murmur = Murmur(node, "murmur", ANSWER_TOKENS if options.public else 4000)
+            murmur.fields |= NO_THOUGHTS  # as for the model alone
+            systems: dict[str, System] = {"murmur": murmur, "alone": Alone(node, ANSWER_TOKENS)}
+            for name, setting, case in trials:
+                said.clear()
                 trial = f"{setting}/{case.name}"
-                if trial in finished or case.name not in kept:
-                    continue
                 record = {"trial": trial, "setting": setting, "language": case.language}
-                result = timed(system, Text(case.file_name, case.table, case.second), case.question)
-                whole = record | {"question": case.question, "wanted": case.answer} | result
-                append(options.out, whole)
-                print(f"{trial} {whole['seconds']:.1f} s: {mark_of(whole)}", file=sys.stderr)
+                record |= {"question": case.question, "wanted": case.answer}
+                text = Text(case.file_name, case.table, case.second)
+                record |= timed(systems[name], text, case.question)
+                with lock:
+                    append(options.out, record | ({"replies": said} if recordings else {}))
+                print(f"{trial} {record['seconds']:.1f} s: {mark_of(record)}", file=sys.stderr)
+
+    with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(workers) as pool:
+        for it in recordings.values():
+            stack.callback(it.close)
+        list(pool.map(work, range(workers)))
 
 
 def main() -> None:
@@ -154,7 +208,8 @@ def main() -> None:
     add("--household", action="store_true", help="ask about the tables of household_tables")
     add("--exports", action="store_true", help="likewise, about its exports of banks and meters")
     add("--threads", type=int, default=0, help="of each node; 0: its own choice")
-    add("--public", type=pathlib.Path, help="a folder with questions.jsonl and its CSV files")
+    add("--public", type=pathlib.Path, help="other people's questions; see public_cases()")
+    add("--replies", type=pathlib.Path, help="a folder that keeps the replies; it spoils the times")
     add("--systems", nargs="+", choices=("murmur", "alone"), default=["murmur"])
     add("--limit", type=int, help="the most questions, in a fixed shuffled order")
     options = parser.parse_args()

@@ -21,10 +21,11 @@ from pathlib import Path
 
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
 PURE = {"base", "wire", "gossip", "prompt", "language", "queueing", "answers", "membership",
-        "node", "batch", "split", "states", "arranging", "sim"}
+        "node", "batch", "split", "states", "arranging", "sim", "kind", "votes", "table"}
 # In each list, a folder includes only those before it.
 ANSWERS = [f"answers/{name}" for name in "prompt language kind votes sums trace trust exam run "
-           "helpers reading/table reading strategies".split()] + ["answers"]
+           "helpers reading/table/read reading/table/run reading/table/review reading/table/word "
+           "reading strategies".split()] + ["answers"]
 DAEMON = [f"daemon/{name}" for name in
           "settings core cluster driver lending split indexing device named jobs process".split()]
 

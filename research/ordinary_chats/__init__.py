@@ -28,6 +28,7 @@ WARNINGS = {
     "table_sum_of_readings",
     "table_meter_falls",
     "table_same_query",
+    "table_nothing_counted",
     "table_other_reading",
     "table_units_mixed",
     "number_doubted",

@@ -1,4 +1,4 @@
-murmur_module(answers DEPENDS base prompt language LIBRARIES ICU::i18n ICU::uc)
+murmur_module(answers DEPENDS base prompt language kind votes table LIBRARIES ICU::i18n ICU::uc)
 
 file(GLOB strategies CONFIGURE_DEPENDS strategies/*.cc)
 set(list_strategies ${PROJECT_SOURCE_DIR}/cmake/list_strategies.cmake)
@@ -9,11 +9,6 @@ add_custom_command(OUTPUT ${strategy_list} DEPENDS ${strategies} ${list_strategi
   COMMENT "Listing the strategies" VERBATIM)
 target_sources(murmur_answers PRIVATE ${strategy_list})
 
-murmur_embed(answers kind/weights.bin moa::kSentenceWeights)
-murmur_embed(answers kind/requests.bin moa::kRequestWeights)
-murmur_embed(answers kind/replies.bin moa::kReplyWeights)
-murmur_embed(answers kind/cues.bin moa::kCueWeights)
-murmur_embed(answers reading/table/translations.txt moa::kTranslations)
 foreach(language IN ITEMS English Chinese Japanese Russian Arabic Hindi Korean Thai)
   string(TOLOWER ${language} file)
   murmur_embed(answers exam/questions/${file}.txt moa::exam::k${language}Text)

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "answers/prompt/generation.h"
-#include "answers/votes/repetition.h"
+#include "answers/trust/repetition.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/say.h"
@@ -175,8 +175,8 @@ class JobDispatcher {
   bool is_loss_lasting_ = false;
   Sentence engine_reason_;
   std::map<JobId, Job> jobs_;
-  std::set<JobId> spare_;  // among jobs_; each holds a slot
-  std::deque<JobId> background_;  // among jobs_; each waits to become spare
+  std::set<JobId> spare_;             // among jobs_; each holds a slot
+  std::deque<JobId> background_;      // among jobs_; each waits to become spare
   std::size_t background_count_ = 0;  // those, and the ones that have started
   IdSequence<JobId> ids_;
   std::vector<std::uint32_t> shared_chats_;  // the oldest first

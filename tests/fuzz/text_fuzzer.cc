@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "answers/prompt/prompt_template.h"
+#include "answers/trust/repetition.h"
 #include "answers/trust/vote.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/repetition.h"
 #include "api/backends/engine_event.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_chunk.h"

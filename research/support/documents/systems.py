@@ -4,7 +4,7 @@ import contextlib
 import json
 import pathlib
 import urllib.parse
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -49,17 +49,19 @@ class Setup:
 
 @contextlib.contextmanager
 def cluster(
-    models: list[pathlib.Path],
+    models: Sequence[pathlib.Path | str],
     setup: Setup,
     reranker: pathlib.Path | None = None,
     start: Callable[[list[object]], Server] = start_node,
 ) -> Iterator[Server]:
-    """Starts a node with an empty cache for each model, and yields that of the first."""
+    """Starts a node with an empty cache for each model or URL, and yields that of the first."""
     with contextlib.ExitStack() as stack:
 
         def node(number: int, own_flags: list[str]) -> Server:
-            engine = "--script" if models[number].suffix == ".json" else "--model"
-            flags: list[object] = ["serve", "--name", f"n{number}", engine, models[number]]
+            model = models[number]
+            engine = "--script" if str(model).endswith(".json") else "--model"
+            engine = "--engine" if isinstance(model, str) else engine
+            flags: list[object] = ["serve", "--name", f"n{number}", engine, model]
             flags += ["--ctx", setup.context, "--seed", 1]
             flags += ["--layer-deadline", 86400, "--drain-time", 1]
             if engine == "--model":
@@ -86,7 +88,7 @@ class Alone:
 
     def beginning(self, content: str) -> str:
         """Returns as much of the text as fits, by the model's tokenizer."""
-        while content:
+        while len(content.encode()) > self.room:  # a token has at least a byte
             body = json.dumps({"content": content}).encode()
             tokens = len(post(self.node, "/tokenize", body)["tokens"])
             if tokens <= self.room:

@@ -7,8 +7,8 @@
 
 #include "answers/language/characters.h"
 #include "answers/language/words.h"
+#include "answers/trust/repetition.h"
 #include "answers/votes/final_answer.h"
-#include "answers/votes/repetition.h"
 #include "base/text.h"
 
 namespace murmur::moa::exam {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "answers/run/reading_limit.h"
-#include "answers/votes/repetition.h"
+#include "answers/trust/repetition.h"
 #include "base/result.h"
 #include "base/say.h"
 

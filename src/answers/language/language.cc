@@ -95,6 +95,12 @@ std::string_view language_of(std::string_view text, std::string_view likely, dou
       ->code;
 }
 
+bool is_frequent(std::string_view word, std::string_view language) {
+  return std::ranges::any_of(kLanguages, [&](const Language& it) {
+    return it.code == language && it.words.find(" " + std::string(word) + " ") != it.words.npos;
+  });
+}
+
 std::string language_in(const std::string& text, [[maybe_unused]] bool may_guess,
                         [[maybe_unused]] const char* likely) {
 #ifdef MURMUR_WITHOUT_CLD2

@@ -10,6 +10,8 @@ namespace murmur::document {
 /// script must be ahead by a half, and by `lead` words.
 [[nodiscard]] std::string_view language_of(std::string_view text, std::string_view likely = {},
                                            double lead = 2);
+/// Returns whether a comparable() word is one of those by which it knows this language.
+[[nodiscard]] bool is_frequent(std::string_view word, std::string_view language);
 /// Returns such a code by CLD2, or an empty text. Requires valid UTF-8. `likely` is like "en,de".
 [[nodiscard]] std::string language_in(const std::string& text, bool may_guess,
                                       const char* likely = nullptr);

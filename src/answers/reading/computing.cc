@@ -12,12 +12,10 @@
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/table/meanings.h"
-#include "answers/reading/table/question.h"
-#include "answers/reading/table/sense.h"
-#include "answers/reading/table/sides.h"
-#include "answers/reading/table/statement.h"
-#include "answers/reading/table/translations.h"
+#include "answers/reading/table/read/meanings.h"
+#include "answers/reading/table/review/review.h"
+#include "answers/reading/table/word/statement.h"
+#include "answers/reading/table/word/translations.h"
 #include "answers/reading/transcript.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
@@ -28,6 +26,9 @@ namespace {
 
 constexpr std::uint32_t kQueryTokens = 160;
 constexpr std::uint32_t kSentenceTokens = 100;
+constexpr std::uint32_t kPlainTokens = 48;
+constexpr std::string_view kPlainAsk =
+    "Reply with the answer alone, in a few words. Reply NONE if the table does not say it.";
 constexpr std::size_t kRowsShown = 30;
 constexpr std::size_t kRowsCited = 1;
 
@@ -216,9 +217,9 @@ class Computing final : public Machine {
   }
 
   [[nodiscard]] Task query_task(bool is_second, const table::Verdict& failed = {}) const {
-    return task_for(question_->conversation(is_second, failed.advice),
+    return task_for(conversation_for(*question_, is_second, failed.advice),
                     {.tokens_max = kQueryTokens,
-                     .form = grammar_form(question_->grammar(is_second, failed.shape))});
+                     .form = grammar_form(grammar_for(*question_, is_second, failed.shape))});
   }
 
   bool ask(Orders& orders, const table::Verdict& failed = {}) {
@@ -231,8 +232,7 @@ class Computing final : public Machine {
     const prompt::Conversation& chat = *run.conversation;
     return verdict.fault.empty() && chat.size() > 2 &&
            !table::stands_in(inquiry_->question(), chat[chat.size() - 3].content) &&
-           table::shows_calculation(chat[chat.size() - 2].content,
-                                    in_words(verdict.formula, sheet_));
+           table::shows_calculation(chat[chat.size() - 2].content, in_words(verdict.formula));
   }
 
   bool checking(const RunView& run, Orders& orders) {
@@ -240,8 +240,9 @@ class Computing final : public Machine {
     const TaskState& reply = writing_.reply();
     patience_ = std::max(patience_, end_of_patience(reply, run));
     const table::Verdict verdict = writing_.has_reply()
-                                       ? question_->judge(reply.text)
+                                       ? review(*question_, reply.text)
                                        : table::Verdict{say("nobody_could_read", reply.detail)};
+    said_none_ = trimmed(reply.text).ends_with("NONE");
     // Without the chat, the model has nothing to copy.
     const bool is_copied = has_chat_ && !run.obstacle() && repeats(verdict, run);
     if (!is_copied && (verdict.fault.empty() || !best_)) { best_ = verdict; }
@@ -254,7 +255,12 @@ class Computing final : public Machine {
       return ask(orders, verdict);
     }
     if (best_->is_declined) { return give_up(*best_, run, orders); }
-    if (!opinion_ && best_->fault.empty() && !run.obstacle() &&
+    // A second query could not find the next row.
+    const bool has_rowid = reply.text.find("rowid") != std::string::npos && verdict.fault.empty();
+    if (has_rowid && opinion_) {
+      orders.cancel(std::exchange(opinion_, nullptr), CancelReason::Needless);
+    }
+    if (!opinion_ && !has_rowid && best_->fault.empty() && !run.obstacle() &&
         run.plan.strategy.effort != Effort::Fast) {
       // The leader has its first prompt in the cache, so only the query takes time.
       Task task = query_task(true);
@@ -272,17 +278,16 @@ class Computing final : public Machine {
       return false;
     }
     if (opinion_ && opinion_->outcome == ProposalOutcome::Done) {
-      table::Verdict second = question_->judge(opinion_->text);
+      table::Verdict second = review(*question_, opinion_->text);
       if (!repeats(second, run)) { compare(std::move(second)); }
     }
     if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
-    table::set_signs(sheet_, best_->has_signs);  // another query may have been judged last
     if (repeats(*best_, run)) {
       const std::string asked = document::comparable(inquiry_->question());
       for (const table::Column& it : sheet_.columns) {
         if (table::stands_in(document::comparable(it.name), asked) &&
-            !table::stands_in(it.name, in_words(best_->formula, sheet_))) {
+            !table::stands_in(it.name, in_words(best_->formula))) {
           return refuse(say("table_value_unused", it.name), run, orders);
         }
       }
@@ -341,11 +346,12 @@ class Computing final : public Machine {
     const std::string said = is_worded_ && reply.outcome == ProposalOutcome::Done ? reply.text : "";
     if (inquiry_->turn_keys().size() == 1) { inquiry_->follow_language(said); }
     const bool is_apt =
-        table::misnomer_in(document::comparable(said), best_->formula, sheet_).empty();
+        table::misnomer_in(document::comparable(said), best_->formula, best_->outcome, sheet_)
+            .empty();
     Finding finding = finding_of(*best_, is_apt ? said : "");
     if (second_reading_) {
       const auto& [node, second] = *second_reading_;
-      const Sentence line = say("table_second_reading", node, in_words(second.formula, sheet_));
+      const Sentence line = say("table_second_reading", node, in_words(second.formula));
       finding.opening = finding.opening + "\n\n" + table::translated(line, language_) +
                         statement_of(second).arrow();
     }
@@ -360,13 +366,36 @@ class Computing final : public Machine {
     const Wish wish = inquiry_->wish();
     const bool measures = std::ranges::any_of(verdict.formula.queries, &table::Query::measures) ||
                           (!has_prose_ && wish.request == Request::Calculation);
-    const bool is_final = is_too_long() ? measures && !question_->names_one_row()
+    const bool is_final = is_too_long() ? measures && question_->single_rows().empty()
                                         : verdict.is_declined && (measures || wish.may_calculate) &&
                                               has_only_tables(*inquiry_);
-    for (const Sentence& note : verdict.outcome.notes) { inquiry_->note(note); }
-    if (is_final) { return refuse(verdict.fault, run, orders); }
-    if (measures || wish.may_calculate) { inquiry_->note(say("numbers_unchecked", verdict.fault)); }
+    for (const Sentence& note : verdict.notes) { inquiry_->note(note); }
+    // A model that has said NONE, and reads anyway, mostly makes an answer up.
+    const bool may_read = inquiry_->fits() && !run.obstacle() && (!said_none_ || was_advised_);
+    if (is_final) { return may_read ? read(run, orders) : refuse(verdict.fault, run, orders); }
+    inquiry_->note(say("numbers_unchecked", verdict.fault));
     return leave(orders);
+  }
+
+  /// Has the leader answer from the rows, since the cause of the fault may be the query's alone.
+  bool read(const RunView& run, Orders& orders) {
+    Transcript transcript(*inquiry_, run.cluster.memory());
+    transcript.show_all();
+    const std::string ask = "Question: " + inquiry_->question() + "\n" + std::string(kPlainAsk);
+    writing_.start(
+        *inquiry_,
+        task_for(transcript.conversation(ask),
+                 {.tokens_max = kPlainTokens, .form = grammar_form(R"(root ::= [^\n*]+)")}),
+        orders);
+    return go_on(&Computing::reading);
+  }
+
+  bool reading(const RunView& run, Orders& orders) {
+    if (writing_.waits(*inquiry_, run, orders)) { return false; }
+    const std::string said(trimmed(writing_.reply().text));
+    const bool is_answer = writing_.reply().outcome == ProposalOutcome::Done &&
+                           !document::comparable(said).starts_with("none") && !reports_miss(said);
+    return refuse(best_->fault, run, orders, is_answer ? said : "");
   }
 
   void report_on_tables() {
@@ -391,14 +420,21 @@ class Computing final : public Machine {
     if (other_tables_ > 0) { inquiry_->note(say("table_chosen", names, other_tables_)); }
   }
 
-  bool refuse(const Sentence& fault, const RunView& run, Orders& orders) {
+  /// `read` is what the model finds in the rows by itself, if anything.
+  bool refuse(const Sentence& fault, const RunView& run, Orders& orders,
+              const std::string& read = "") {
     report_on_tables();
     inquiry_->report.found = false;
     inquiry_->report.opening = say("table_no_number", fault);
-    end_with(
-        inquiry_,
-        {table::translated(inquiry_->report.opening, language_), {}, {}, say("table_not_computed")},
-        run, orders);
+    Finding finding{.opening = table::translated(inquiry_->report.opening, language_),
+                    .reason = say("table_not_computed")};
+    if (!read.empty()) {
+      finding.items = "\n\n" +
+                      table::translated("Unchecked, as the model reads the table:", {}, language_) +
+                      " " + read;
+      inquiry_->note(say("numbers_unchecked", fault));
+    }
+    end_with(inquiry_, std::move(finding), run, orders);
     return false;
   }
 
@@ -407,8 +443,7 @@ class Computing final : public Machine {
     const table::Outcome& outcome = verdict.outcome;
     const table::Query& query = verdict.formula.queries.front();
     report_on_tables();
-    for (const Sentence& note : outcome.notes) { inquiry_->note(note); }
-    for (const Sentence& note : parts_of(verdict.formula, sheet)) { inquiry_->note(note); }
+    for (const Sentence& note : verdict.notes) { inquiry_->note(note); }
     const auto unsure = std::ranges::count_if(outcome.rows, [&](std::uint32_t index) {
       const table::Sheet::Row& row = sheet.rows[index];
       const std::vector<document::Span>& words =
@@ -428,7 +463,7 @@ class Computing final : public Machine {
     const Sentence rows = outcome.rows.size() == 1 ? say("table_one_row")
                                                    : say("table_row_count", outcome.rows.size());
     const bool is_single = outcome.line_count == 1 && !query.items.empty();
-    const Sentence words = in_words(verdict.formula, sheet);
+    const Sentence words = in_words(verdict.formula);
     inquiry_->report.opening =
         is_single ? say("table_result", first, words, rows) : say("table_listing", words, rows);
     const table::Statement statement = statement_of(verdict);
@@ -476,6 +511,7 @@ class Computing final : public Machine {
   unsigned agreeing_ = 1;
   bool is_worded_ = false;  // the leader was asked for a sentence
   bool was_advised_ = false;
+  bool said_none_ = false;
   bool has_chat_ = true;
   std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };

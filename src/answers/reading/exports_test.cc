@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "answers/reading/reading_test_support.h"
-#include "answers/reading/table/translations.h"
+#include "answers/reading/table/word/translations.h"
 
 namespace murmur::moa::test {
 namespace {

@@ -10,7 +10,7 @@
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/prompts.h"
-#include "answers/reading/table/translations.h"
+#include "answers/reading/table/word/translations.h"
 #include "answers/run/reading_limit.h"
 #include "answers/tuning.h"
 #include "base/hash.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "answers/votes/repetition.h"
+#include "answers/trust/repetition.h"
 
 namespace murmur::moa {
 

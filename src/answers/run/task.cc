@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "answers/prompt/deadly_request.h"
-#include "answers/votes/repetition.h"
+#include "answers/trust/repetition.h"
 #include "base/result.h"
 #include "base/say.h"
 #include "base/text.h"

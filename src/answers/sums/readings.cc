@@ -65,6 +65,18 @@ void add_loose_sums(Terms calculation, Numbers numbers, std::vector<double>& val
   }
 }
 
+/// Adds the values with one other sign, or with a half, a third or a quarter of one number, or
+/// twice or three times as much. Words or brackets may say so. That seldom gives a slip exactly.
+void add_single_changes(Terms calculation, Numbers numbers, std::vector<double>& values) {
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    for (const double factor : {-1.0, 1.0 / 2, 1.0 / 3, 1.0 / 4, 2.0, 3.0}) {
+      std::vector<double> changed(numbers.begin(), numbers.end());
+      changed[i] *= factor;
+      values.push_back(value_of(calculation, changed));
+    }
+  }
+}
+
 }  // namespace
 
 bool is_fair(const Figure& figure, double value, bool is_rough) {
@@ -113,6 +125,7 @@ bool has_fair_reading(Terms calculation, Numbers numbers, const Figure& result, 
   }
   add_bracketings(calculation, numbers, values);
   add_loose_sums(calculation, numbers, values);
+  add_single_changes(calculation, numbers, values);
   for (const double it : others) {
     if (std::ranges::count(numbers, it) > 0 || it == result.value) { continue; }
     const double share = it / 100;

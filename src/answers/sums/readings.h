@@ -17,8 +17,9 @@ namespace murmur::sums {
 /// Returns whether its numbers may be of different kinds, or the parts of a date or a range.
 [[nodiscard]] bool may_be_no_arithmetic(Terms calculation, const Term& equals, const Term& result);
 
-/// Returns whether the result follows from other brackets, another number system, a rounding, or a
-/// step that is not written. `numbers` are those of the calculation, and `others` those around it.
+/// Returns whether the result follows from other brackets, one other sign or simple factor, another
+/// number system, a rounding, or a step that is not written. `numbers` are those of the
+/// calculation, and `others` those around it.
 [[nodiscard]] bool has_fair_reading(Terms calculation, std::span<const double> numbers,
                                     const document::Figure& result, std::span<const double> others);
 

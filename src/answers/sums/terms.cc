@@ -159,7 +159,9 @@ class TermReader {
 
   [[nodiscard]] char as_sign(char meaning) const {
     const bool is_spaced = follows_value() && !touches_number_ && rest_.starts_with(' ');
-    if (is_spaced && piece_ == "x") { return '*'; }
+    // "0x19" is hexadecimal.
+    const bool joins = touches_number_ && digits_at(rest_, 0) > 0 && terms_.back().text != "0";
+    if ((is_spaced || joins) && piece_ == "x") { return '*'; }
     if (is_spaced && piece_ == ":" && !follows_unit() && terms_.back().text.size() > 1) {
       return '/';
     }

@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdint>
 
-#include "answers/reading/table/translations.h"
+#include "answers/reading/table/word/translations.h"
 #include "api/attachments/markup_filter.h"
 #include "api/chat/run_report.h"
 #include "api/json/json_members.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "answers/reading/table/translations.h"
+#include "answers/reading/table/word/translations.h"
 #include "api/attachments/reading_json.h"
 #include "base/say.h"
 #include "cli/ask/node_request.h"

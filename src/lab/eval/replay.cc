@@ -7,8 +7,8 @@
 #include <utility>
 #include <variant>
 
+#include "answers/trust/repetition.h"
 #include "answers/tuning.h"
-#include "answers/votes/repetition.h"
 #include "base/overloaded.h"
 #include "base/result.h"
 #include "base/rng.h"
@@ -258,8 +258,8 @@ class RecordedCluster {
 
 bool can_replay(const moa::Strategy& strategy) { return strategy.chooses_members; }
 
-std::vector<Replayed> replay(const Recording& recording, std::size_t asked,
-                             const Setting& setting, const RecordedExam* exam) {
+std::vector<Replayed> replay(const Recording& recording, std::size_t asked, const Setting& setting,
+                             const RecordedExam* exam) {
   MURMUR_ASSERT(can_replay(setting.strategy));
   const moa::Plan plan{.strategy = setting.strategy,
                        .layers = setting.layers,

@@ -1,1 +1,1 @@
-murmur_module(batch DEPENDS base language answers)
+murmur_module(batch DEPENDS base language answers votes)

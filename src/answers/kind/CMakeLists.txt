@@ -1,0 +1,5 @@
+murmur_module(kind DEPENDS base prompt language LIBRARIES ICU::i18n ICU::uc)
+murmur_embed(kind weights.bin moa::kSentenceWeights)
+murmur_embed(kind requests.bin moa::kRequestWeights)
+murmur_embed(kind replies.bin moa::kReplyWeights)
+murmur_embed(kind cues.bin moa::kCueWeights)

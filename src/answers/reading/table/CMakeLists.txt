@@ -1,0 +1,5 @@
+murmur_module(table DEPENDS base prompt language kind votes LIBRARIES ICU::i18n ICU::uc)
+murmur_embed(table word/translations.txt moa::kTranslations)
+if(TARGET table_test)
+  target_link_libraries(table_test PRIVATE SQLite::SQLite3)
+endif()

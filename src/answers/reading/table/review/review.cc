@@ -1,0 +1,161 @@
+#include "answers/reading/table/review/review.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>  // ABLATE
+
+#include "answers/language/words.h"
+#include "answers/reading/table/review/rules.h"
+#include "base/text.h"
+
+namespace murmur::table {
+namespace {
+
+/// The first fault ends the review. Without one, the first advice goes to the model.
+// clang-format off
+constexpr std::array kRules{
+    // Which rows count.
+    skip_copies, skip_failed, keep_ties,
+    // The values in its conditions.
+    drop_stale, move_value, match_word, widen_to_word, split_value, unknown_value, unnamed_year,
+    drop_unnamed, unnamed_value, longer_value,
+    // Its arithmetic.
+    undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, unnamed_factor,
+    sum_of_balance, contradiction, senseless_pair, part_currencies, subtract_refunds, show_percent,
+    // Whether it answers the question.
+    unused_value, no_result, misnomer, echo, sum_of_readings, ignored_operation, several_numbers,
+    unused_word, unused_column, counted_instead, netted_sides, first_for_last, unknown_name,
+    // What its result is made of.
+    period_of_use, parts_of_sum, repeated_rows};
+// clang-format on
+
+Verdict without_query(const ParsedQuery& parsed, const Question& question) {
+  const Sheet& sheet = *question.sheet;
+  if (const Column* const column = parsed.unfit) {
+    const auto odd = std::ranges::find_if(column->texts, [&](const std::string& it) {
+      return !it.empty() && !amount_in(it, sheet.mark) && !date_in(it, true);
+    });
+    const std::string cell =
+        folded(utf8_prefix(odd == column->texts.end() ? column->texts.back() : *odd, 80));
+    return {say("table_column_unfit", column->name, cell),
+            column->sql + " has cells such as '" + cell + "'."};
+  }
+  if (!parsed.is_declined) { return {with_columns("table_unfit", sheet)}; }
+  Verdict made{.fault = with_columns("table_lacks_answer", sheet), .is_declined = true};
+  // The sheet has what is asked for, so the model may only miss the name of its team or its year.
+  for (const Column& it : sheet.columns) {
+    if (made.advice.empty() && stands_in(document::comparable(it.name), question.own)) {
+      made.advice = "The table has " + it.sql +
+                    ". If all of it is about something that I name, that needs no condition.";
+    }
+  }
+  return made;
+}
+
+Verdict after_rules(const Question& question, std::string_view reply, Dialect dialect) {
+  const Sheet& sheet = *question.sheet;
+  const ParsedQuery parsed = parse_query(reply, sheet, dialect);
+  if (!parsed.formula) { return without_query(parsed, question); }
+  Verdict all{.formula = *parsed.formula, .outcome = outcome_of(*parsed.formula, sheet)};
+  const Case now{question, sheet, reply.substr(0, reply.find("SELECT")), all.formula, all.outcome};
+  for (Rule* const& rule : kRules) {
+    if (const char* off = std::getenv("ABLATE");
+        off && stands_in(std::to_string(&rule - kRules.data()), off)) {
+      continue;
+    }  // ABLATE
+    Verdict found = rule(now);
+    if (!found.fault.empty()) {
+      found.formula = all.formula;
+      if (all.outcome.lines.empty()) { found.notes = all.outcome.notes; }
+      return found;
+    }
+    if (!found.formula.queries.empty() && found.formula != all.formula) {
+      Outcome outcome = outcome_of(found.formula, sheet);
+      // An outcome says by itself which rows were skipped or tie, and those leave the words alone.
+      if (found.notes.empty() && !difference_of(all.outcome, outcome).empty() &&
+          in_words(found.formula) != in_words(all.formula)) {
+        found.notes = {say("table_query_mended", in_words(*parsed.formula))};
+      }
+      all.formula = std::move(found.formula);
+      all.outcome = std::move(outcome);
+    }
+    if (all.advice.empty()) { all.advice = found.advice; }
+    all.may_be_stale = all.may_be_stale || found.may_be_stale;
+    all.notes.insert(all.notes.end(), found.notes.begin(), found.notes.end());
+    all.doubts.insert(all.doubts.end(), found.doubts.begin(), found.doubts.end());
+  }
+  all.notes.insert(all.notes.begin(), all.outcome.notes.begin(), all.outcome.notes.end());
+  return all;
+}
+
+/// Whoever asks for the debits, or for each side, means their sizes.
+bool means_sizes(const Verdict& verdict, const Question& question) {
+  const Sheet& sheet = *question.sheet;
+  const std::vector<Query>& queries = verdict.formula.queries;
+  const auto parts_sides = [](const Query& query) {
+    return std::ranges::any_of(query.groups,
+                               [](const Column* it) { return it->signs_of.has_value(); }) ||
+           std::ranges::any_of(query.where, [](const auto& it) {
+             return it.size() == 1 && it[0].column->signs_of;
+           });
+  };
+  const auto ignores_size = [](const Query& query) {
+    return !(query.measures() && query.items.back().column->is_spending) && !query.order &&
+           std::ranges::none_of(query.where,
+                                [](const auto& it) { return it[0].column->has_signs; });
+  };
+  const Rows& rows = verdict.outcome.rows;
+  const auto has_only_debits = [&](const Column& it) {
+    return it.has_signs && std::ranges::all_of(rows, [&](auto row) { return it.value(row) < 0; });
+  };
+  return !queries.empty() &&
+         (std::ranges::all_of(queries, parts_sides) ||
+          (question.cues.spending && !rows.empty() && std::ranges::all_of(queries, ignores_size) &&
+           std::ranges::any_of(sheet.columns, has_only_debits)));
+}
+
+}  // namespace
+
+Sentence with_columns(SentenceCode<1> code, const Sheet& sheet) {
+  constexpr std::size_t kListedMax = 40;
+  std::vector<Sentence> names;
+  for (const Column& it : sheet.columns) {
+    if (&sheet.origin_of(it) == &it && names.size() < kListedMax) { names.push_back(it.name); }
+  }
+  return say(code, names);
+}
+
+Verdict review(const Question& question, std::string_view reply) {
+  const Sheet& sheet = *question.sheet;
+  Verdict verdict = after_rules(question, reply, {});
+  const Dialect dialect{.takes_sizes = means_sizes(verdict, question)};
+  if (dialect.takes_sizes) { verdict = after_rules(question, reply, dialect); }
+  // A model may also make up a column because it has lost its way.
+  if (!verdict.is_declined || trimmed(reply).ends_with('"')) {
+    const Case last{question, sheet, reply.substr(0, reply.find("SELECT")), verdict.formula,
+                    verdict.outcome};
+    if (const Verdict retry = shape_of_retry(last, verdict); retry.shape != Shape::Any) {
+      verdict.shape = retry.shape;
+      verdict.advice = retry.advice;
+    }
+  }
+  if (!verdict.fault.empty()) { return verdict; }
+  const auto compare = [&](const Question& asked, Dialect way, const Sentence& guess) {
+    const Verdict second = after_rules(asked, reply, way);
+    const std::vector<Sentence> result = difference_of(verdict.outcome, second.outcome);
+    if (second.formula.queries.empty() || result.empty()) { return; }  // it may lack a column
+    if (!guess.empty()) { verdict.notes.push_back(guess); }
+    verdict.notes.push_back(say("table_other_reading", result));
+  };
+  if (stands_in("OR", reply)) { compare(question, {dialect.takes_sizes, true}, {}); }
+  const std::string words = in_words(verdict.formula);
+  for (const Sheet& other : sheet.others) {
+    const auto used = std::ranges::find_if(
+        other.guesses, [&](const auto& it) { return words.find(it.first) != words.npos; });
+    compare(question.about(other), dialect,
+            (used == other.guesses.end() ? other.guesses.begin() : used)->second);
+  }
+  return verdict;
+}
+
+}  // namespace murmur::table

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "answers/reading/table/review/prompt.h"
+#include "answers/reading/table/run/outcome.h"
+
+namespace murmur::table {
+
+/// What one rule, or the whole review, says about a model's query.
+struct Verdict {
+  Sentence fault = {};        ///< why it gives no number; empty: it gives one
+  std::string advice = {};    ///< for the model's second attempt; empty: that would not help
+  Shape shape = Shape::Any;   ///< likewise
+  bool is_declined = false;   ///< the model asks for something that the sheet lacks
+  bool may_be_stale = false;  ///< a condition may come from an earlier question
+  std::vector<Sentence> notes = {};
+  /// Words of the question that it may have misread. A second opinion that agrees clears them.
+  std::vector<Sentence> doubts = {};
+  /// Of a rule: the query that it puts in its place, if any. Of the review: the one that was run.
+  Formula formula = {};
+  Outcome outcome = {};  ///< only of the review
+};
+
+/// Runs a model's reply, and holds it against every rule. A note says so if a rule has changed the
+/// result, or if another reading of the sheet or the query gives another one.
+[[nodiscard]] Verdict review(const Question& question, std::string_view reply);
+
+/// Returns why a result cannot be the mean or the share that a comparable() text calls it, in words
+/// for a model; else an empty text.
+[[nodiscard]] std::string misnomer_in(std::string_view text, const Formula& formula,
+                                      const Outcome& outcome, const Sheet& sheet);
+
+}  // namespace murmur::table

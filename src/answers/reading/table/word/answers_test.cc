@@ -1,0 +1,413 @@
+// From a table and a model's query to the result and its notes.
+#include <gtest/gtest.h>
+
+#include "answers/language/document_test_support.h"
+#include "answers/reading/table/word/statement.h"
+
+namespace murmur::table {
+namespace {
+
+constexpr const char* kOrders =
+    "date,region,product,amount\n"
+    "3 Jan 2024,North,Chair,\"$1,200.50\"\n"
+    "9 Mar 2024,North,Lamp,$30\n"
+    "12 Mar 2024,North West,Lamp,$45.25\n"
+    "2 Apr 2024,USA,Chair,$0.10\n";
+
+Sheet sheet_from(const std::vector<document::Named>& files) {
+  SheetReader reader(files, tables_of(document::Collection(files)).at(0));
+  while (!reader.step()) {}
+  return reader.sheet();
+}
+
+/// Returns the fault, or the lines and then the notes.
+std::string judged(const std::string& csv, std::string_view question, std::string_view query,
+                   char separator = ',') {
+  Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(csv, separator))});
+  const Verdict verdict = review(Question(question, "", sheet), query);
+  if (!verdict.fault.empty()) { return "! " + verdict.fault; }
+  std::string text;
+  for (const auto& line : verdict.outcome.lines) {
+    for (const Outcome::Value& value : line) { text += (text.empty() ? "" : " ") + value.shown; }
+  }
+  for (const Sentence& note : verdict.notes) { text += " / " + note; }
+  for (const Sentence& doubt : verdict.doubts) { text += " / " + doubt; }
+  return text;
+}
+
+constexpr const char* kSumOfAmount = R"(SELECT SUM("amount") FROM t;)";
+constexpr const char* kSumForNorth = R"(SELECT SUM("amount") FROM t WHERE "region" = 'North';)";
+
+TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
+  const auto doubts = [](std::string_view question, bool refers_back, const std::string& where) {
+    const std::string csv = "town,tea,tins,price\nAyr,Assam,3,4\nEly,Sencha,5,6\nEly,Mint,7,2\n";
+    Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(csv, ','))});
+    const Verdict verdict =
+        review(Question(question, "How many tins of Assam? 3", sheet, {.refers_back = refers_back}),
+               R"(SELECT SUM("tins") FROM t WHERE )" + where + ";");
+    std::string text = verdict.fault.text();
+    for (const Sentence& note : verdict.doubts) { text += note.text(); }
+    return text;
+  };
+  EXPECT_EQ(doubts("and Sencha?", true, R"("tea" = 'Sencha')"), "");
+  EXPECT_EQ(doubts("and in Ayr?", true, R"("tea" = 'Assam' AND "town" = 'Ayr')"), "");
+  EXPECT_TRUE(doubts("and Sencha?", true, R"(("tea" = 'Assam' OR "tea" = 'Sencha'))")
+                  .starts_with("The question does not name “Assam”"));
+}
+
+TEST(TableQuestion, DoubtsOnlyTheGuessesThatLeaveOutRows) {
+  const std::string usa =
+      R"(SELECT SUM("amount") FROM t WHERE "region" = 'USA' AND "product" = 'Chair';)";
+  EXPECT_EQ(judged(kOrders, "What did we sell to the USA?", usa), "$0.10");
+  EXPECT_TRUE(judged(kOrders, "What did we sell?", usa).find("does not name") != std::string::npos);
+  const std::string share = R"(SELECT SUM(CASE WHEN "region" = 'USA' THEN "amount" ELSE 0 END) / )"
+                            R"(SUM("amount") FROM t WHERE "product" = 'Chair';)";
+  EXPECT_TRUE(judged(kOrders, "What went to the USA?", share).find("“Chair”") != std::string::npos);
+}
+
+TEST(TableQuestion, Calculates) {
+  EXPECT_EQ(
+      judged(kOrders, "amount for North", kSumForNorth),
+      "$1230.50 / Some rows have “North West”, but the calculation does not use it. Check that.");
+  EXPECT_EQ(judged(kOrders, "mean amount in March",
+                   R"(SELECT AVG("amount") FROM t WHERE MONTH("date") = 3;)"),
+            "$37.63");
+  EXPECT_EQ(
+      judged(kOrders, "how many above 1,000?", R"(SELECT COUNT(*) FROM t WHERE "amount" > 1000;)"),
+      "1");
+  EXPECT_EQ(judged(kOrders, "how many products?", R"(SELECT COUNT(DISTINCT "product") FROM t;)"),
+            "2");
+  EXPECT_EQ(judged(kOrders, "first lamp", R"(SELECT MIN("date") FROM t WHERE "product" = 'Lamp';)"),
+            "2024-03-09");
+  EXPECT_EQ(
+      judged(kOrders, "best by amount",
+             R"(SELECT "product" FROM t GROUP BY "product" ORDER BY SUM("amount") DESC LIMIT 1;)"),
+      "Chair $1200.60");
+  EXPECT_EQ(judged(kOrders, "least amount", R"(SELECT "region", MIN("amount") FROM t;)"),
+            "USA $0.10");
+  EXPECT_EQ(judged("Ort;Betrag\nA;1.234,50 €\nB;1.000 €\n", "Betrag",
+                   R"(SELECT SUM("Betrag") FROM t;)", ';'),
+            "2234,50 €");
+}
+
+TEST(TableQuestion, AsksAgainInsteadOfChoosingAnOperation) {
+  Sheet sheet = sheet_from({document::test::named(
+      "a.csv", document::test::table_of("who,hours\nAnn,2.5\nAnn,4\nBob,1\n", ','))});
+  const Question question("How many hours has Ann?", "", sheet, {.calculates = true});
+  const Verdict listed = review(question, "SELECT hours FROM t WHERE who = 'Ann';");
+  EXPECT_EQ(listed.outcome.line_count, 2U);
+  EXPECT_FALSE(listed.advice.empty());
+  EXPECT_NE(review(question, "SELECT COUNT(*) FROM t WHERE who = 'Ann';").advice.find("SUM("),
+            std::string::npos);
+}
+
+TEST(TableQuestion, DoesArithmeticOnCellsAndOnResults) {
+  const auto of = [](const std::string& question, const std::string& query) {
+    return judged("item,count,unit price\nnail,10,0.15\nsaw,2,12.50\nglue,3,4.10\ntape,5,2\n",
+                  "count, price " + question, "SELECT " + query + ";");
+  };
+  EXPECT_EQ(of("", "SUM(count * unit_price) AS total\nFROM t"), "48.80");
+  EXPECT_EQ(of("saw", "count * unit_price FROM t WHERE item = 'saw'"), "25");
+  EXPECT_EQ(of("", "item FROM t WHERE count = (SELECT MAX(count) FROM t)"), "nail");
+  EXPECT_EQ(of("", "item FROM t WHERE count < unit_price"), "saw glue");
+  EXPECT_EQ(of("glue", "unit_price / count FROM t WHERE item = 'glue'"), "1.37");
+  EXPECT_EQ(of("", "MEDIAN(unit_price) FROM t"), "3.05");
+  EXPECT_EQ(of("", "MAX(count) - MIN(count) FROM t"), "8");
+  EXPECT_EQ(of("", "MAX(count) - MIN(count) * COUNT(*) FROM t"), "2");
+  EXPECT_EQ(of("", "(MAX(count) - MIN(count)) * COUNT(*) FROM t"), "32");
+  EXPECT_EQ(of("glue", "SUM(CASE WHEN item = 'glue' THEN count ELSE 0 END) / SUM(count) FROM t"),
+            "15%");
+  EXPECT_EQ(
+      of("glue", "100.0 * SUM(count) / (SELECT SUM(count) FROM t) FROM t WHERE item = 'glue'"),
+      "15%");
+  EXPECT_TRUE(of("", "SUM(count * 7) FROM t").starts_with("140 / The question does not name “7”"));
+  EXPECT_TRUE(judged("start,end\n100,150\n170,\n", "start, end", "SELECT SUM(end - start) FROM t;")
+                  .starts_with("50 / Rows left out"));
+  for (const char* query :
+       {"3 - 2", "SUM(count) / (1 - 1) FROM t", "SUM(count + count * count) FROM t",
+        "(SELECT count FROM t) - COUNT(*) FROM t", "(SUM(count) FROM t"}) {
+    EXPECT_TRUE(of("", query).starts_with("! the question does not fit")) << query;
+  }
+}
+
+TEST(TableQuestion, KeepsAnEarlierConditionOnlyIfTheQuestionRefersBack) {
+  Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kOrders))});
+  const auto outcome = [&](const char* question) {
+    return review(Question(question, "How many lamps? 2\n", sheet, cues_in(question)),
+                  "SELECT SUM(amount) FROM t WHERE product = 'Lamp';");
+  };
+  EXPECT_EQ(outcome("What is the amount of those?").outcome.lines.at(0)[0].plain, "75.25");
+  const Verdict fresh = outcome("What is the total amount of all orders?");
+  EXPECT_EQ(fresh.outcome.lines.at(0)[0].plain, "1275.85");
+  EXPECT_TRUE(fresh.notes.at(0).starts_with("Some rows have “Lamp”"));
+}
+
+TEST(TableQuestion, ReadsABankExport) {
+  const auto of = [](const std::string& question, const std::string& query) {
+    return judged(
+        "day,text,amount\n2026-05-02,CORNER SHOP 12,-20.50\n2026-05-04,PAY,900\n"
+        "2026-06-03,CORNER SHOP 7,-40\n2026-06-09,CINEMA,-9\n",
+        "spend " + question, "SELECT " + query + ";");
+  };
+  EXPECT_EQ(of("", "SUM(spending) FROM t"), "69.50 / Money that came in is not subtracted: 900.");
+  EXPECT_EQ(of("most in May", "MAX(spending) FROM t WHERE day LIKE '2026-05%'"), "20.50");
+  EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "60.50");
+  EXPECT_EQ(of("at Corner", "SUM(spending) FROM t WHERE text = 'Corner'"), "60.50");
+  EXPECT_EQ(of("at Corner 7", "SUM(spending) FROM t WHERE text = 'CORNER SHOP 7'"), "40");
+  EXPECT_TRUE(of("amount", "SUM(amount), SUM(spending) FROM t").starts_with("! the question"));
+  EXPECT_EQ(of("latest", "amount FROM t ORDER BY day DESC LIMIT 1"), "-9");
+  EXPECT_TRUE(of("at Corner", "SUM(spending) FROM t")
+                  .ends_with("“CORNER”, but the calculation does not use it. Check that."));
+  EXPECT_TRUE(of("amount", "SUM(amount) FROM t")
+                  .starts_with("830.50 / This result nets 900 against -69.50"));
+  EXPECT_TRUE(of("amount", "MAX(amount) FROM t WHERE amount < 0").ends_with("that is -40."));
+}
+
+TEST(TableQuestion, GivesNoNumberIfTheQueryMissesAPartOfTheQuestion) {
+  for (const char* question :
+       {"amount for lamps", "amount for USA", "amount in March", "amount over 40"}) {
+    EXPECT_TRUE(judged(kOrders, question, kSumOfAmount).starts_with("! the model left"))
+        << question;
+  }
+  EXPECT_TRUE(judged(kOrders, "amount in March 2024",
+                     R"(SELECT SUM("amount") FROM t WHERE YEAR("date") = 2024;)")
+                  .starts_with("! the model left “March”"));
+  EXPECT_TRUE(judged(kOrders, "amount for North",
+                     R"(SELECT SUM("amount") FROM t WHERE "region" = 'North West';)")
+                  .starts_with("! the model left “North”"));
+  EXPECT_EQ(judged(kOrders, "amount for North West",
+                   R"(SELECT SUM("amount") FROM t WHERE "region" = 'North West';)"),
+            "$45.25");
+}
+
+TEST(TableQuestion, GivesNoNumberForWhatItCannotCalculate) {
+  for (const char* query :
+       {"SELECT MEDIAN", R"(SELECT SUM("amount") /)",
+        R"(SELECT SUM("amount") FROM t ORDER BY "amount" DESC LIMIT 2;)", "DROP TABLE t;"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the question does not fit")) << query;
+  }
+  EXPECT_EQ(judged(kOrders, "in Mars", R"(SELECT COUNT(*) FROM t WHERE "region" = 'Mars';)"),
+            "! no row has “Mars” in region");
+  for (const char* query : {"NONE", "-- water: none\nNONE", R"(SELECT SUM("water")"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the table does not seem")) << query;
+  }
+  for (const char* query : {"SUM(region) FROM t", "* FROM t WHERE region >", "MONTH(region"}) {
+    EXPECT_TRUE(judged(kOrders, "?", std::string("SELECT ") + query)
+                    .ends_with("region, which has cells such as “North”"))
+        << query;
+  }
+}
+
+TEST(TableQuestion, ShowsNoQueryThatCannotMakeSense) {
+  const std::string lamps =
+      "SELECT SUM(CASE WHEN product = 'Lamp' THEN 1 ELSE 0 END) / COUNT(*) FROM t";
+  for (const std::string& query : std::vector<std::string>{
+           lamps + " WHERE product = 'Lamp'", "SELECT SUM(amount) / 0.93 FROM t",
+           "SELECT SUM(amount) * SUM(amount) FROM t",
+           "SELECT MAX(amount) - MIN(amount) FROM t WHERE region = 'USA'",
+           "SELECT COUNT(*) FROM t WHERE region = 'North' AND region = 'USA'",
+           "SELECT COUNT(*) FROM t WHERE date >= '2024-04-01' AND date <= '2024-03-31'"}) {
+    EXPECT_TRUE(judged(kOrders, "?", query).starts_with("! the model's calculation")) << query;
+  }
+  EXPECT_EQ(judged(kOrders, "lamps in March", lamps + " WHERE MONTH(date) = 3"), "100%");
+  EXPECT_EQ(judged(kOrders, "plus 20%", "SELECT SUM(amount) * 1.2 FROM t"), "$1531.02");
+  EXPECT_EQ(judged(kOrders, "shared by five", "SELECT SUM(amount) / 5 FROM t"), "$255.17");
+  EXPECT_EQ(judged(kOrders, "30", "SELECT COUNT(*) FROM t WHERE amount BETWEEN 30 AND 30"), "1");
+}
+
+TEST(TableQuestion, WarnsOfAnOperationOrANameThatTheQueryIgnores) {
+  const auto warns = [](const char* question, const std::string& where) {
+    return judged(kOrders, question, "SELECT SUM(amount) FROM t" + where).find(" / ") !=
+           std::string::npos;
+  };
+  EXPECT_TRUE(warns("the median amount", ""));
+  EXPECT_TRUE(warns("Summe der Beträge unter 40", " WHERE amount > 40"));
+  EXPECT_TRUE(warns("all except lamps", " WHERE product = 'Lamp'"));
+  EXPECT_TRUE(warns("What did Zoe pay?", ""));
+  EXPECT_TRUE(warns("Wie viel hat Zoe bezahlt?", ""));
+  EXPECT_FALSE(warns("Wie hoch ist die Summe?", ""));
+  EXPECT_FALSE(
+      warns("What did I pay for Lamps in March?", " WHERE product = 'Lamp' AND MONTH(date) = 3"));
+  EXPECT_FALSE(warns("those of not less than 40", " WHERE amount >= 40"));
+  EXPECT_FALSE(warns("those above the average", " WHERE amount > (SELECT AVG(amount) FROM t)"));
+  EXPECT_FALSE(warns("all except lamps", " WHERE product <> 'Lamp'"));
+}
+
+TEST(TableQuestion, ReadsTheTablesOfAHousehold) {
+  const std::string rows = ",amount\n46057,110\n46085,135\n46116,171\n46146,190\n46177,";
+  EXPECT_EQ(judged("date" + rows + "9\n", "", "SELECT MIN(date) FROM t"), "2026-02-04");
+  EXPECT_EQ(judged("steps" + rows + "9\n", "", "SELECT MIN(steps) FROM t"), "46057");
+  EXPECT_EQ(judged("date" + rows + "9\n", "", kSumOfAmount), "615");
+  EXPECT_TRUE(judged("date" + rows + "204\n", "", kSumOfAmount)
+                  .starts_with("810 / amount rises like the reading of a meter, by 94"));
+  const std::string guests =
+      "name,reply,seats\nAnn,yes,2\nBob,,\nCy,no,0\nDi,yes,7\nEd,yes,1\nFlo,,\nGus,no,4\n";
+  EXPECT_EQ(judged(guests, "", "SELECT name FROM t WHERE reply IS NULL"), "Bob Flo");
+  EXPECT_TRUE(judged(guests + "Ask them all again in May,,\n", "", "SELECT COUNT(*) FROM t")
+                  .starts_with("7 / "));
+  EXPECT_EQ(
+      judged("what,where,n,amount\nPot,a,3,17\nPan,b,3,45\nCup,,6,29\nJug,a,1,11\nTin,b,1,8\n", "",
+             kSumOfAmount),
+      "110");
+}
+
+TEST(TableStatement, KeepsASentenceOnlyIfItHasTheResultAndNoOtherNumber) {
+  Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kOrders))});
+  const char* const asked = "Who paid most in 2024?";
+  const Verdict verdict =
+      review(Question(asked, "", sheet), "SELECT MAX(amount) FROM t WHERE YEAR(date) = 2024");
+  const Statement statement(asked, "eng", verdict, sheet);
+  for (const char* it :
+       {"North paid most in 2024: $1200.50.", "The most was $1200.50, by North."}) {
+    EXPECT_EQ(statement.sentence(it), it);
+  }
+  for (const char* it :
+       {"", "North paid $11200.50.", "USA paid $1200.50.", "North paid five hundred.",
+        "North paid -$1200.50.", "North paid €1200.50.", "North paid $1200.50 for 3 chairs.",
+        "Zoe of North paid $1200.50.", "North and Norht paid $1200.50.",
+        "North paid 1200.50 pounds.", "Das ist North, und der hat $1200.50."}) {
+    EXPECT_EQ(statement.sentence(it), "The result is $1200.50 (North).") << it;
+  }
+}
+
+constexpr const char* kShopping =
+    "day,shop,amount\n2025-03-01,Aldi,10\n2025-03-09,Lidl,200\n2025-03-17,Aldi,37\n"
+    "2025-04-02,Lidl,4000\n2025-04-11,Aldi,53\n2025-04-19,Spar,71\n";
+
+TEST(TableQuestion, LeavesARightQueryItsMeaning) {
+  const auto sum = [](const char* about, const std::string& where) {
+    return judged(kShopping, about, "SELECT SUM(amount) FROM t WHERE " + where);
+  };
+  EXPECT_EQ(sum("at shops that begin with S or s", "shop LIKE 'S%'"), "71");
+  EXPECT_TRUE(sum("on the first of March", "day = '2025-03-01'").starts_with("10 "));
+  EXPECT_EQ(sum("Aldi in March, and Spar", "MONTH(day) = 3 AND shop = 'Aldi' OR shop = 'Spar'"),
+            "118 / Read the other way, the result is 47. Check which you mean.");
+  EXPECT_EQ(sum("Aldi or Spar in April", "MONTH(day) = 4 AND (shop = 'Aldi' OR shop = 'Spar')"),
+            "124");
+}
+
+constexpr const char* kRace =
+    "rider,team,place\nAnn Lee,Oak,1st\nBo Berg,Elm,2nd\nCy Dunn,Oak,3rd\nDi Roth,Ash,4th\n";
+
+TEST(TableQuestion, FindsTheRowBesideANamedOne) {
+  const std::string row = "SELECT rider FROM t WHERE rowid = (SELECT rowid FROM t WHERE ";
+  EXPECT_EQ(judged(kRace, "Who is after Bo Berg?", row + "rider = 'Bo Berg') + 1;"), "Cy Dunn");
+  EXPECT_TRUE(judged(kRace, "Who is before Berg?", row + "rider = 'Berg') - 1;")
+                  .starts_with("Ann Lee / Murmur has mended"));
+  EXPECT_TRUE(judged(kRace, "Who is before Ann Lee?", row + "rider = 'Ann Lee') - 1;")
+                  .starts_with("! no row fits"));
+  EXPECT_TRUE(
+      judged(kRace, "Who is after Oak?", row + "team = 'Oak') + 1;").starts_with("! no row fits"));
+  const Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kRace))});
+  const auto is_led = [&](const char* question, const char* reply) {
+    return review(Question(question, "", sheet), reply).shape == Shape::Neighbour;
+  };
+  EXPECT_TRUE(is_led("Wer kommt nach Bo Berg?",
+                     "-- rider after Bo Berg\nSELECT rider FROM t WHERE rider >"));
+  EXPECT_FALSE(is_led("How many came after Bo Berg?", "SELECT COUNT(*) FROM t WHERE place > 2"));
+  EXPECT_FALSE(
+      is_led("Who came after Bo Berg?",
+             "SELECT rider FROM t WHERE place > (SELECT place FROM t WHERE rider = 'Bo Berg')"));
+}
+
+TEST(TableQuestion, AResultThatRepeatsTheQuestionIsNone) {
+  EXPECT_TRUE(judged(kRace, "Who rides for Elm?", "SELECT team FROM t WHERE team = 'Elm'")
+                  .starts_with("! "));
+  EXPECT_EQ(judged(kRace, "Who rides for Elm?", "SELECT rider FROM t WHERE team = 'Elm'"),
+            "Bo Berg");
+  EXPECT_EQ(judged(kRace, "Was Elm or Ash 2nd?",
+                   "SELECT team FROM t WHERE place = 2 AND team IN ('Elm', 'Ash')"),
+            "Elm");
+}
+
+TEST(TableQuestion, AYearThatNoColumnCouldHaveIsOnlyDoubted) {
+  EXPECT_TRUE(
+      judged(kRace, "Who won the race of 1996?", "SELECT rider FROM t ORDER BY place LIMIT 1")
+          .starts_with("Ann Lee / The question says “1996”"));
+  EXPECT_TRUE(
+      judged(kShopping, "amount in 1996", kSumOfAmount).starts_with("! the model left “1996”"));
+}
+
+TEST(TableQuestion, ShowsSubtotalsOnlyOfASumThatMayHaveTwoSides) {
+  EXPECT_TRUE(judged(kShopping, "amount", kSumOfAmount).starts_with("4371 / By shop: Aldi = 100"));
+  EXPECT_EQ(judged(kShopping, "how many?", "SELECT COUNT(*) FROM t"), "6");
+  EXPECT_EQ(judged(kRace, "place", "SELECT SUM(place) FROM t"), "10");
+}
+
+TEST(TableQuestion, RefusesAYearThatTheModelHasMadeUp) {
+  const auto count_from = [](const std::string& year) {
+    return judged(kOrders, "how many since March?",
+                  R"(SELECT COUNT(*) FROM t WHERE "date" >= ')" + year + "-03-01';");
+  };
+  EXPECT_EQ(count_from("2024"), "3");
+  EXPECT_TRUE(count_from("2021").starts_with("! no row has"));
+}
+
+TEST(TableQuestion, WarnsOfWhatTheQuestionDoesNotName) {
+  EXPECT_TRUE(judged(kOrders, "total amount", "SELECT SUM(amount) FROM t WHERE region = 'USA'")
+                  .starts_with("$0.10 / The question does not name “USA”"));
+}
+
+TEST(TableQuestion, ForgivesAWrongColumnAndAConditionWithoutEffect) {
+  EXPECT_EQ(judged(kOrders, "amount for USA", "SELECT SUM(amount) FROM t WHERE product = 'USA';"),
+            "$0.10");
+  EXPECT_EQ(
+      judged(kOrders, "amount", "SELECT SUM(amount) FROM t WHERE product IN ('Chair', 'Lamp');"),
+      "$1275.85");
+}
+
+TEST(TableQuestion, CountsTheRowsThatItLeavesOut) {
+  const auto sum = [](const std::string& rows, const char* query = kSumOfAmount) {
+    return judged("region,kind,amount\nNorth,a,5\nSouth,b,7\nNorth,c,9\n" + rows,
+                  query == kSumOfAmount ? "amount" : "amount North", query);
+  };
+  EXPECT_EQ(sum("East,d,ask Jo\n"),
+            "21 / Rows left out because their amount cannot be read: 1, such as “ask Jo”.");
+  EXPECT_EQ(sum("East,d,\n"), "21 / Rows left out because their amount is empty: 1.");
+  EXPECT_EQ(sum(",d,4\n", kSumForNorth), "14 / Rows left out because their region is empty: 1.");
+  EXPECT_TRUE(sum("North,d,1,234\n", kSumForNorth)
+                  .starts_with("14 / Rows left out because they have more cells"));
+  for (const char* total : {"Total,,21\n", ",,21\n", "Summe,alle,21\n", "Average,,7\n"}) {
+    EXPECT_EQ(sum(total), "21 / Rows left out because they are totals of other rows: 1.") << total;
+  }
+  EXPECT_EQ(sum("Total,,21\n", kSumForNorth), "14");
+  EXPECT_TRUE(sum("East,d,21\n").ends_with("the result is 42. Check which you mean."));
+  EXPECT_TRUE(judged("a,amount\nx,$5\ny,$6\nz,7 €\n", "amount", kSumOfAmount)
+                  .starts_with("$11 / Rows left out"));
+}
+
+TEST(TableQuestion, SaysHowItReadACellThatHasTwoReadings) {
+  EXPECT_EQ(judged("a,amount\nx,1.234\ny,2.5\n", "amount", kSumOfAmount), "3.734");
+  EXPECT_EQ(judged("a,amount\nx,1.234\ny,2\n", "amount", kSumOfAmount),
+            "3.234 / In amount, “1.234” was read as 1.234. Check that. / Read the other way, the "
+            "result is 1236. Check which you mean.");
+}
+
+TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {
+  std::string many = "region,amount\n";
+  for (int i = 0; i < 40'000; ++i) { many += "North,0.10\n"; }
+  Sheet sheet = sheet_from(
+      {document::test::named("a.csv", document::test::table_of(many)),
+       document::test::named("b.csv", document::test::table_of("region,amount\nNorth,1\n"))});
+  const Verdict verdict = review(Question("amount", "", sheet),
+                                 R"(SELECT "sheet", SUM("amount") FROM t GROUP BY "sheet";)");
+  EXPECT_EQ(lines_text(verdict.outcome, verdict.formula.queries.at(0), sheet),
+            "\n\n| sheet | Sum of amount |\n| --- | --- |\n| a.csv | 4000 |\n| b.csv | 1 |");
+}
+
+TEST(TableQuestion, WarnsOfANameThatOnlyResemblesOneInTheTable) {
+  const auto paid = [](const std::string& question, const std::string& who) {
+    return judged("who,amount\nPaul,3\nMaria,5\nAntonia,7\nPizza,9\n", question,
+                  R"(SELECT SUM("amount") FROM t WHERE "who" = ')" + who + "';");
+  };
+  EXPECT_TRUE(paid("What did Paula pay?", "Paul").starts_with("3 / The question says “Paula”"));
+  EXPECT_TRUE(paid("Wie viel hat Mario bezahlt?", "Maria").starts_with("5 / The question says"));
+  EXPECT_TRUE(paid("What did Anton pay?", "Antonia").starts_with("7 / The question says"));
+  EXPECT_EQ(paid("What did Maria pay?", "Maria"), "5");
+  EXPECT_EQ(paid("What is Marias amount?", "Maria"), "5");
+  EXPECT_EQ(paid("What did the Pizzas cost?", "Pizza"), "9");
+}
+
+}  // namespace
+}  // namespace murmur::table
