@@ -11,7 +11,7 @@
 
 #include "answers/kind/kind.h"
 #include "answers/reading/request.h"
-#include "answers/reading/table/review/cues.h"
+#include "answers/reading/table/review/question.h"
 #include "answers/votes/asked.h"
 #include "base/rng.h"
 #include "base/text.h"

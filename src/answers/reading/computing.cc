@@ -317,7 +317,8 @@ class Computing final : public Machine {
       if (opinion_->node == inquiry_->leader().name) { return; }  // that shows too little
       best_->doubts.clear();
       agreeing_ = 2;
-    } else if (has_first && second.is_declined && second.advice.empty()) {
+    } else if (has_first && second.is_declined &&
+               (second.advice.empty() || second.formula.queries.empty())) {
       best_->doubts = {say("table_second_declined", opinion_->node)};
       // The first has taken all rows for something that the question names, and no row has.
       if (!second.formula.queries.empty() && best_->formula.queries[0].where.empty()) {

@@ -88,6 +88,26 @@ TEST(Computing, LetsTheModelAnswerAfterAFailureOnlyIfItSeesAllRows) {
   EXPECT_TRUE(none.play([](const Seen&) { return Reply{"NONE"}; }).starts_with("No number"));
 }
 
+TEST(Computing, AModelsOwnReadingFollowsNoNumberAsUnchecked) {
+  const char* const lakers = "SELECT SUM(amount) FROM t WHERE region = 'Lakers';";
+  const auto play = [](ReadingRun& run, const char* query, const char* read) {
+    return run.play([&](const Seen& it) { return Reply{it.has("CREATE TABLE") ? query : read}; });
+  };
+  ReadingRun run(plan_on_table(), "What is the total of the Lakers?", 1);
+  EXPECT_EQ(
+      play(run, lakers, "21"),
+      "No number: no row has “Lakers” in region.\n\nUnchecked, as the model reads the table: 21");
+  EXPECT_FALSE(run.report().found);
+  EXPECT_TRUE(run.report().result.empty());
+  EXPECT_TRUE(run.notes().starts_with("Murmur did not calculate this"));
+  ReadingRun missed(plan_on_table(), "What is the total of the Lakers?", 1);
+  EXPECT_TRUE(play(missed, lakers, "NONE").ends_with("in region."));
+  ReadingRun declined(plan_on_table(), "What is the total weight?", 1);
+  EXPECT_TRUE(play(declined, "NONE", "21").ends_with("region, amount."));
+  ReadingRun many(plan_on_table(times("East,3\n", 3000)), "What is the total of the Lakers?", 1);
+  EXPECT_TRUE(play(many, lakers, "21").ends_with("in region."));
+}
+
 TEST(Computing, ShowsTheWholeChatButNotTheLookOfACheckedAnswer) {
   using enum prompt::Role;
   for (const Plan& plan : {plan_on_table(), plan_on_table(times("East,3\n", 3000))}) {

@@ -67,6 +67,11 @@ TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
   }
 }
 
+TEST(Exports, WhatWasSpentIsPositiveIfAllOfItsRowsAreDebits) {
+  const char* const query = "SUM(amount) FROM t WHERE shop = 'Sol'";
+  EXPECT_TRUE(tells(told_of({kCardExport}, "that I spent at Sol", query, kCardLabels), {"is 33."}));
+}
+
 TEST(Exports, AColumnOfDebitsGetsNoSigns) {
   EXPECT_EQ(told_of({"day,text,paid,got\n2026-03-02,Nova,120,\n2026-03-05,Nova,33,\n"
                      "2026-03-09,Pay,,900\n2026-03-12,Nova,8,\n2026-03-19,Pay,,70\n"},
@@ -179,7 +184,7 @@ TEST(Exports, TakesAColumnInLowerCaseAndSpendingWithItsSignTurned) {
             {"is 1731."}));
   EXPECT_TRUE(tells(told_of({"N,n\n1,4\n2,31\n"}, "n", R"(SUM("n") FROM t)"), {"is 35."}));
   EXPECT_TRUE(tells(told_of({kCardExport}, "spending", "SUM(spending * -1) FROM t", kCardLabels),
-                    {"is 214."}));
+                    {"is -214."}));
 }
 
 TEST(Exports, AModelMayMendTheSlipsThatItsOwnCommentShows) {

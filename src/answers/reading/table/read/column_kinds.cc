@@ -1,5 +1,4 @@
-#include "answers/reading/table/read/column_kinds.h"
-
+// A column decides how its cells are read.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -8,6 +7,7 @@
 
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
+#include "answers/reading/table/read/steps.h"
 #include "base/numbers.h"
 #include "base/text.h"
 

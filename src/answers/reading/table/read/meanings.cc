@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "answers/reading/table/read/structure.h"
+#include "answers/reading/table/read/steps.h"
 #include "answers/votes/vocabulary.h"
 #include "base/mime.h"
 #include "base/text.h"

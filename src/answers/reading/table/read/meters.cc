@@ -1,8 +1,9 @@
-#include "answers/reading/table/read/meters.h"
-
+// Finds the columns that have a meter's readings.
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+
+#include "answers/reading/table/read/steps.h"
 
 namespace murmur::table {
 namespace {

@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <optional>
 #include <set>
 #include <utility>
 
 #include "answers/language/months.h"
-#include "answers/reading/table/read/column_kinds.h"
-#include "answers/reading/table/read/meters.h"
-#include "answers/reading/table/read/structure.h"
+#include "answers/reading/table/read/steps.h"
 #include "base/mime.h"
 #include "base/text.h"
 
@@ -218,6 +215,7 @@ Column calculated(const Column& first, char sign, const Column& second) {
               .origin = first.origin};
   made.style = style_of(first.style, sign, second.style);
   made.meter = first.meter;
+  const bool is_constant = second.origin == SIZE_MAX;
   made.unit = first.unit ? first.unit : second.unit;
   // Debit and credit each leave the other's cell empty. Elsewhere, an empty cell is not 0.
   const bool takes_turns = (sign == '+' || sign == '-') &&
@@ -227,7 +225,7 @@ Column calculated(const Column& first, char sign, const Column& second) {
     const auto value = [&](const Column& it) {
       return takes_turns && it.cells[row] == 0 ? 0 : it.value(row);
     };
-    const bool is_empty = first.cells[row] == 0 && second.cells[row] == 0;
+    const bool is_empty = first.cells[row] == 0 && (second.cells[row] == 0 || is_constant);
     made.cells.push_back(is_empty ? 0 : static_cast<std::uint32_t>(made.values.size()));
     made.values.push_back(calculated(value(first), sign, value(second)));
     made.texts.push_back(std::isnan(made.values.back())

@@ -1,5 +1,4 @@
-#include "answers/reading/table/read/structure.h"
-
+// Makes a table that is laid out for people into plain records.
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -7,7 +6,7 @@
 
 #include "answers/language/months.h"
 #include "answers/language/words.h"
-#include "answers/reading/table/read/totals.h"
+#include "answers/reading/table/read/steps.h"
 #include "answers/votes/vocabulary.h"
 #include "base/hash.h"
 #include "base/text.h"

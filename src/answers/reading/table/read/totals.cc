@@ -1,5 +1,4 @@
-#include "answers/reading/table/read/totals.h"
-
+// Finds the rows that add up others.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -7,6 +6,7 @@
 #include <set>
 
 #include "answers/language/words.h"
+#include "answers/reading/table/read/steps.h"
 
 namespace murmur::table {
 namespace {

@@ -30,14 +30,14 @@ bool is_word_of_cell(const std::string& key, const Column& column) {
   return std::ranges::any_of(column.keys, [&](const auto& it) { return stands_in(key, it); });
 }
 
-/// Returns the conditions that select rows by a text.
-std::vector<Condition*> selections_in(Formula& formula) {
-  std::vector<Condition*> all = conditions_in(formula.queries);
-  std::erase_if(all, [](const Condition* it) {
-    return it->column->kind != Column::Kind::Text || it->key().empty() ||
-           (it->test != Condition::Test::Is && it->test != Condition::Test::Like);
-  });
-  return all;
+/// Returns the formula after a change to each condition that selects rows by a text.
+Verdict with_selections(const Case& it, const auto& change) {
+  Verdict made{.formula = it.formula};
+  for (Condition* const one : conditions_in(made.formula.queries)) {
+    const bool selects = one->test == Condition::Test::Is || one->test == Condition::Test::Like;
+    if (selects && one->column->kind == Column::Kind::Text && !one->key().empty()) { change(*one); }
+  }
+  return made;
 }
 
 /// Dates each step of a meter by the middle of its period. So a month is whole, whether it is read
@@ -85,91 +85,56 @@ Verdict keep_ties(const Case& it) {
   return with_queries(it, [](Query& query) { query.keeps_ties = query.order && query.limit > 0; });
 }
 
-Verdict drop_stale(const Case& it) {
-  const Question& question = it.question;
-  if (!question.cues.stands_alone || !it.formula.is_one_query()) { return {}; }
-  Verdict made{.formula = it.formula};
-  std::erase_if(made.formula.queries[0].where, [&](const std::vector<Condition>& list) {
-    const Column::Kind kind = it.sheet.origin_of(*list[0].column).kind;
-    std::string stale;
-    if (kind == Column::Kind::Day && month_in(question.text).empty() &&
-        plain_numbers_in(question.text).empty()) {
-      stale = month_in(question.earlier);
-    }
-    for (const Condition& one : list) {
-      if (is_named_in(question.meant, one.key())) { return false; }
-      if (kind == Column::Kind::Text && is_named_in(question.key, one.key())) {
-        stale = one.text();
-      }
-    }
-    if (!stale.empty()) { made.notes.push_back(say("table_word_unused", stale)); }
-    return !stale.empty();
-  });
-  return made;
-}
-
 Verdict move_value(const Case& it) {
-  Verdict made{.formula = it.formula};
-  for (Condition* const one : selections_in(made.formula)) {
-    const auto named = std::ranges::find(it.question.mentions, one->key(), &Question::Mention::key);
-    if (named != it.question.mentions.end() && texts_with(*one) == 0 &&
-        (!is_word_of_cell(one->key(), *one->column) || named->column->sql == R"("group")")) {
-      one->column = named->column;
+  return with_selections(it, [&](Condition& one) {
+    const auto named = std::ranges::find(it.question.mentions, one.key(), &Question::Mention::key);
+    if (named == it.question.mentions.end() || texts_with(one) > 0) { return; }
+    if (!is_word_of_cell(one.key(), *one.column) || named->column->sql == R"("group")") {
+      one.column = named->column;
     }
-  }
-  return made;
-}
-
-Verdict match_word(const Case& it) {
-  Verdict made{.formula = it.formula};
-  for (Condition* const one : selections_in(made.formula)) {
-    if (texts_with(*one) == 0 && is_word_of_cell(one->key(), *one->column)) {
-      *one = containing(one->column, one->text());
-    }
-  }
-  return made;
+  });
 }
 
 Verdict widen_to_word(const Case& it) {
-  Verdict made{.formula = it.formula};
   const std::vector<double> asked = plain_numbers_in(it.question.text);
-  for (Condition* const one : selections_in(made.formula)) {
-    const std::string key = one->key();
+  return with_selections(it, [&](Condition& one) {
+    const std::string key = one.key();
+    if (texts_with(one) == 0 && is_word_of_cell(key, *one.column)) {
+      one = containing(one.column, one.text());
+    }
     std::vector<Condition> wider;
     for (const Question::Part& part : it.question.parts) {
-      if (part.column == one->column &&
-          has_word(words_of_key(key), document::comparable(part.word))) {
-        wider.push_back(containing(part.column, part.word));
+      if (part.column != one.column ||
+          !has_word(words_of_key(key), document::comparable(part.word))) {
+        continue;
       }
+      wider.push_back(containing(part.column, part.word));
     }
     // A pattern such as 'A%' is the model's own, and "invoice 17" singles out one cell.
     const bool is_pattern =
-        one->test == Condition::Test::Like && one->value != "%" + one->text() + "%";
-    const std::vector<double> figures = plain_numbers_in(key);
-    if (wider.empty() || is_pattern ||
-        std::ranges::find_first_of(figures, asked) != figures.end()) {
-      continue;
+        one.test == Condition::Test::Like && one.value != "%" + one.text() + "%";
+    const std::vector<double> own = plain_numbers_in(key);
+    if (wider.empty() || is_pattern || std::ranges::find_first_of(own, asked) != own.end()) {
+      return;
     }
-    const Condition narrowest = std::ranges::min(wider, {}, texts_with);
-    if (texts_with(narrowest) > texts_with(*one)) { *one = narrowest; }
-  }
-  return made;
+    one = std::ranges::max({one, std::ranges::min(wider, {}, texts_with)}, {}, texts_with);
+  });
 }
 
 Verdict split_value(const Case& it) {
-  Verdict made{.formula = it.formula};
-  for (Condition* const one : selections_in(made.formula)) {
-    const std::string value = one->text();
+  std::vector<Sentence> notes;
+  Verdict made = with_selections(it, [&](Condition& one) {
+    const std::string value = one.text();
     std::vector<std::string_view> words = words_of_key(value);
-    const auto asked = std::ranges::stable_partition(
-        words, [&](std::string_view word) { return !is_named_in(it.question.key, word); });
-    if (texts_with(*one) == 0 && !asked.empty() && asked.size() + 1 == words.size() &&
-        words[0].size() > 2 && is_word_of_cell(document::comparable(words[0]), *one->column)) {
-      *one = containing(one->column, words[0]);
-      made.notes.push_back(say("table_word_ignored", asked[0]));
+    const auto is_own = [&](std::string_view word) { return !is_named_in(it.question.key, word); };
+    const auto asked = std::ranges::stable_partition(words, is_own);
+    if (texts_with(one) == 0 && !asked.empty() && asked.size() + 1 == words.size() &&
+        words[0].size() > 2 && is_word_of_cell(document::comparable(words[0]), *one.column)) {
+      one = containing(one.column, words[0]);
+      notes.push_back(say("table_word_ignored", asked[0]));
     }
-  }
-  return made;
+  });
+  return {.notes = notes, .formula = made.formula};
 }
 
 Verdict undo_own_refunds(const Case& it) {
@@ -292,10 +257,9 @@ Verdict subtract_refunds(const Case& it) {
       }
     }
   }
-  back = {.items = {{Item::Function::Sum, &amount}},
-          .where = back.where,
-          .skips_copies = back.skips_copies,
-          .skips_failed = back.skips_failed};
+  back.items = {{Item::Function::Sum, &amount}};
+  back.groups = {};
+  back.order = {};
   back.where.push_back({{&amount, Condition::Test::Above, "0"}});
   const double paid = it.formula.is_one_query() ? it.outcome.number : kUnread;
   const double got = outcome_of(back, it.sheet).number;
@@ -305,12 +269,6 @@ Verdict subtract_refunds(const Case& it) {
   Verdict made{.notes = {say("table_refunds", shown(paid), shown(got))}, .formula = it.formula};
   made.formula.queries.push_back(std::move(back));
   made.formula.steps = "qq-";
-  return made;
-}
-
-Verdict show_percent(const Case& it) {
-  Verdict made{.formula = it.formula};
-  made.formula.is_in_percent = it.question.cues.share || names_share(it.question.own);
   return made;
 }
 

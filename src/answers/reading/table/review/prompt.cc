@@ -1,12 +1,10 @@
 // The words with which a model is asked for a query. Measure each change with research/tables.py.
-#include "answers/reading/table/review/prompt.h"
-
 #include <algorithm>
 #include <array>
 #include <cmath>
 
 #include "answers/reading/table/read/meanings.h"
-#include "answers/reading/table/run/query.h"
+#include "answers/reading/table/review/review.h"
 #include "base/text.h"
 
 namespace murmur::table {

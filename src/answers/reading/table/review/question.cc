@@ -4,11 +4,18 @@
 #include <map>
 #include <utility>
 
+#include "answers/kind/kind.h"
+#include "answers/kind/sentence_model.h"
 #include "answers/language/months.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/run/outcome.h"
 #include "base/text.h"
+
+namespace murmur::moa {
+/// The content of cues.bin. The build defines it.
+extern const std::string_view kCueWeights;
+}  // namespace murmur::moa
 
 namespace murmur::table {
 namespace {
@@ -115,6 +122,19 @@ void find_parts(Question& question) {
 }
 
 }  // namespace
+
+Cues cues_in(std::string_view question) {
+  constexpr int kUnit = moa::SentenceModel::kScale;
+  std::array<int, kCueHeadings.size()> scores{};
+  moa::score_sentence(moa::kCueWeights, moa::as_one_sentence(question), scores);
+  const auto [none, share, difference, spending, back] = scores;
+  // These are the log-odds of each cue by itself. In doubt, the model stays free.
+  return {.share = share > std::max(kUnit / 2, difference),
+          .difference = difference > std::max(kUnit / 2, share),
+          .spending = spending > 0,
+          .refers_back = back > 0,
+          .stands_alone = back < -kUnit / 2};
+}
 
 Question::Question(std::string_view asked, std::string_view chat, const Sheet& about, Cues its_cues)
     : sheet(&about),

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>  // ABLATE
 
 #include "answers/language/words.h"
 #include "answers/reading/table/review/rules.h"
@@ -17,14 +16,14 @@ constexpr std::array kRules{
     // Which rows count.
     skip_copies, skip_failed, keep_ties,
     // The values in its conditions.
-    drop_stale, move_value, match_word, widen_to_word, split_value, unknown_value, unnamed_year,
-    drop_unnamed, unnamed_value, longer_value,
+    move_value, widen_to_word, split_value, unknown_value, unnamed_year, unnamed_value,
+    longer_value,
     // Its arithmetic.
     undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, unnamed_factor,
-    sum_of_balance, contradiction, senseless_pair, part_currencies, subtract_refunds, show_percent,
+    sum_of_balance, senseless_pair, part_currencies, subtract_refunds,
     // Whether it answers the question.
-    unused_value, no_result, misnomer, echo, sum_of_readings, ignored_operation, several_numbers,
-    unused_word, unused_column, counted_instead, netted_sides, first_for_last, unknown_name,
+    unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
+    netted_sides, first_for_last,
     // What its result is made of.
     period_of_use, parts_of_sum, repeated_rows};
 // clang-format on
@@ -58,11 +57,7 @@ Verdict after_rules(const Question& question, std::string_view reply, Dialect di
   if (!parsed.formula) { return without_query(parsed, question); }
   Verdict all{.formula = *parsed.formula, .outcome = outcome_of(*parsed.formula, sheet)};
   const Case now{question, sheet, reply.substr(0, reply.find("SELECT")), all.formula, all.outcome};
-  for (Rule* const& rule : kRules) {
-    if (const char* off = std::getenv("ABLATE");
-        off && stands_in(std::to_string(&rule - kRules.data()), off)) {
-      continue;
-    }  // ABLATE
+  for (Rule* const rule : kRules) {
     Verdict found = rule(now);
     if (!found.fault.empty()) {
       found.formula = all.formula;
@@ -89,29 +84,10 @@ Verdict after_rules(const Question& question, std::string_view reply, Dialect di
 }
 
 /// Whoever asks for the debits, or for each side, means their sizes.
-bool means_sizes(const Verdict& verdict, const Question& question) {
-  const Sheet& sheet = *question.sheet;
-  const std::vector<Query>& queries = verdict.formula.queries;
-  const auto parts_sides = [](const Query& query) {
-    return std::ranges::any_of(query.groups,
-                               [](const Column* it) { return it->signs_of.has_value(); }) ||
-           std::ranges::any_of(query.where, [](const auto& it) {
-             return it.size() == 1 && it[0].column->signs_of;
-           });
-  };
-  const auto ignores_size = [](const Query& query) {
-    return !(query.measures() && query.items.back().column->is_spending) && !query.order &&
-           std::ranges::none_of(query.where,
-                                [](const auto& it) { return it[0].column->has_signs; });
-  };
-  const Rows& rows = verdict.outcome.rows;
-  const auto has_only_debits = [&](const Column& it) {
-    return it.has_signs && std::ranges::all_of(rows, [&](auto row) { return it.value(row) < 0; });
-  };
-  return !queries.empty() &&
-         (std::ranges::all_of(queries, parts_sides) ||
-          (question.cues.spending && !rows.empty() && std::ranges::all_of(queries, ignores_size) &&
-           std::ranges::any_of(sheet.columns, has_only_debits)));
+bool parts_sides(const Query& query) {
+  const auto is_side = [](const Column* it) { return it->signs_of.has_value(); };
+  const auto takes_side = [&](const auto& it) { return it.size() == 1 && is_side(it[0].column); };
+  return std::ranges::any_of(query.groups, is_side) || std::ranges::any_of(query.where, takes_side);
 }
 
 }  // namespace
@@ -128,7 +104,12 @@ Sentence with_columns(SentenceCode<1> code, const Sheet& sheet) {
 Verdict review(const Question& question, std::string_view reply) {
   const Sheet& sheet = *question.sheet;
   Verdict verdict = after_rules(question, reply, {});
-  const Dialect dialect{.takes_sizes = means_sizes(verdict, question)};
+  const std::vector<Query>& queries = verdict.formula.queries;
+  const auto is_debit = [&](auto row) { return queries[0].items[0].column->value(row) < 0; };
+  const bool spends = question.cues.spending && verdict.outcome.number < 0 && queries.size() == 1 &&
+                      queries[0].items[0].function == Item::Function::Sum &&
+                      std::ranges::all_of(verdict.outcome.rows, is_debit);
+  const Dialect dialect{spends || (!queries.empty() && std::ranges::all_of(queries, parts_sides))};
   if (dialect.takes_sizes) { verdict = after_rules(question, reply, dialect); }
   // A model may also make up a column because it has lost its way.
   if (!verdict.is_declined || trimmed(reply).ends_with('"')) {

@@ -3,7 +3,6 @@
 #include "answers/reading/table/review/review.h"
 
 // The rules of the review. Their order is in review.cc.
-
 namespace murmur::table {
 
 /// A query as the rules before have left it.
@@ -20,47 +19,38 @@ using Rule = Verdict(const Case& it);
 Rule skip_copies;        ///< rows that two files have count once
 Rule skip_failed;        ///< payments that failed do not count, unless the query asks about them
 Rule keep_ties;          ///< LIMIT cuts off nothing that ties with the last line
-Rule drop_stale;         ///< a new question does not inherit a condition
 Rule move_value;         ///< the right value in the wrong column
-Rule match_word;         ///< a value that no cell equals, but some have as a word
-Rule widen_to_word;      ///< one whole cell, where all cells with the question's word are meant
+Rule widen_to_word;      ///< a word or one whole cell, where all cells with that word are meant
 Rule split_value;        ///< a value that joins the table's word for a thing with the question's
 Rule undo_own_refunds;   ///< a model's attempt to subtract refunds from the very rows that it sums
 Rule use_meter_steps;    ///< SUM() or MAX() - MIN() of a meter's readings is the sum of its steps
 Rule take_last_balance;  ///< the balance of several rows is the one at their end
 Rule part_currencies;    ///< euros and yen get a line each
 Rule subtract_refunds;   ///< from the spending on one of many payees or purposes
-Rule show_percent;       ///< a ratio of two columns, if the question asks for a share
 
 // words.cc holds the query against the question's names and numbers.
 Rule unknown_value;   ///< no row has a text of the query
 Rule unnamed_year;    ///< the model has chosen one of several years
 Rule unnamed_day;     ///< it has made a month into its first day
 Rule unnamed_value;   ///< a condition that the question does not have
-Rule drop_unnamed;    ///< such conditions go if they leave no row
 Rule unnamed_factor;  ///< likewise a number in the arithmetic
 Rule unused_value;    ///< a cell, number or month of the question that the query lacks
 Rule unused_word;     ///< likewise a word that some cells have
 Rule unused_column;   ///< likewise one of several columns of numbers
-Rule unknown_name;    ///< a name of the question that the sheet lacks
 Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too
 
 // sense.cc looks at its operations.
 Rule sum_of_balance;
-Rule contradiction;   ///< no row can meet two conditions
 Rule senseless_pair;  ///< two queries that cannot be meant together
 Rule no_result;
-Rule echo;               ///< the result only repeats the question
-Rule misnomer;           ///< see misnomer_in()
-Rule sum_of_readings;    ///< a sum of what may be a meter
-Rule ignored_operation;  ///< the question says "average" or "except", and the query does not
-Rule several_numbers;    ///< where the question wants one
-Rule counted_instead;    ///< rows were counted, although the question names a column of numbers
-Rule netted_sides;       ///< income was netted with spending, although one of them was asked for
-Rule first_for_last;     ///< the model's comment says "last", and its query takes the first
-Rule period_of_use;      ///< says which readings of a meter were used
-Rule parts_of_sum;       ///< subtotals, where they could change what a sum means
-Rule repeated_rows;      ///< gives the result without them
+Rule echo;             ///< the result only repeats the question
+Rule misnomer;         ///< see misnomer_in()
+Rule sum_of_readings;  ///< a sum of what may be a meter
+Rule netted_sides;     ///< income was netted with spending, although one of them was asked for
+Rule first_for_last;   ///< the model's comment says "last", and its query takes the first
+Rule period_of_use;    ///< says which readings of a meter were used
+Rule parts_of_sum;     ///< subtotals, where they could change what a sum means
+Rule repeated_rows;    ///< gives the result without them
 
 /// Leads a model through a longer kind of query, once it has failed at one.
 [[nodiscard]] Verdict shape_of_retry(const Case& it, const Verdict& so_far);

@@ -6,14 +6,12 @@
 #include <cmath>
 #include <set>
 
-#include "answers/language/characters.h"
 #include "answers/language/focus.h"
 #include "answers/language/language.h"
 #include "answers/language/months.h"
 #include "answers/reading/table/review/rules.h"
 #include "answers/votes/number_words.h"
 #include "answers/votes/vocabulary.h"
-#include "base/text.h"
 
 namespace murmur::table {
 namespace {
@@ -135,15 +133,6 @@ bool is_year_of_table(double number, const Sheet& sheet) {
          });
 }
 
-/// Returns whether a name is among the `known` words only with another last vowel. That makes
-/// another person, as with Paul and Paula, whereas a plural or a case mostly adds a consonant.
-bool is_other_name(std::string_view name, std::string_view known) {
-  const auto has_vowel = [](std::string_view it) { return it.ends_with('a') || it.ends_with('o'); };
-  return !stands_in(name, known) && std::ranges::any_of(words_of_key(known), [&](auto it) {
-    return are_one_word(it, name) && has_vowel(name.size() > it.size() ? name : it);
-  });
-}
-
 }  // namespace
 
 Verdict unknown_value(const Case& it) {
@@ -236,20 +225,6 @@ Verdict unnamed_value(const Case& it) {
   return made;
 }
 
-Verdict drop_unnamed(const Case& it) {
-  if (!it.outcome.rows.empty() || !it.formula.is_one_query() || !it.outcome.lines.empty()) {
-    return {};
-  }
-  Verdict made{.formula = it.formula};
-  Where& where = made.formula.queries[0].where;
-  for (std::size_t i = where.size(); i-- > 0 && where.size() > 1;) {
-    if (where[i].size() > 1 || is_asked_for(where[i][0], it.question.meant, it)) { continue; }
-    where.erase(where.begin() + static_cast<std::ptrdiff_t>(i));
-    if (!outcome_of(made.formula, it.sheet).rows.empty()) { return made; }
-  }
-  return {};
-}
-
 Verdict unnamed_factor(const Case& it) {
   // Those of the calendar and of units are only doubted.
   constexpr std::array kCommon{0.25, 0.5,  2.0,  3.0,  4.0,   7.0,   12.0,
@@ -338,35 +313,6 @@ Verdict unused_column(const Case& it) {
     if (is_named(column) && !is_used(column) && std::ranges::any_of(it.sheet.columns, is_used)) {
       return {.advice = "I also name " + column.sql + ".",
               .doubts = {say("table_word_ignored", column.name)}};
-    }
-  }
-  return {};
-}
-
-Verdict unknown_name(const Case& it) {
-  // German gives every noun a capital, but a name has no article.
-  constexpr auto kBeforeNames = std::to_array<std::string_view>({"von", "bei", "für", "an", "hat"});
-  const bool is_german = document::language_of(it.question.text) == "deu";
-  std::string known;
-  for (const Column& one : it.sheet.columns) { known += document::comparable(one.name) + " "; }
-  for (const Question::Mention& one : it.question.mentions) { known += one.key() + " "; }
-  for (const Question::Part& one : it.question.parts) {
-    known += document::comparable(one.word) + " ";
-  }
-  const std::vector<std::string_view> words = words_of_key(it.question.text);
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    const std::string_view word = words[i];
-    const bool is_name = word.size() > 2 && moa::is_capital(first_code_point(word).code) &&
-                         !moa::is_capital(moa::last_code_point(word).code) &&
-                         words[i - 1].end() + 1 == word.begin() &&
-                         (!is_german || std::ranges::count(kBeforeNames, words[i - 1]) > 0);
-    // In German, a noun just before a month belongs to the date: "Anfang Juli".
-    const bool is_date =
-        document::month_named(word) > 0 ||
-        (is_german && i + 1 < words.size() && document::month_named(words[i + 1]) > 0);
-    if (is_name && !names_currency(word) && !is_date &&
-        (!is_named_in(known, word) || is_other_name(document::comparable(word), known))) {
-      return {.notes = {say("table_word_ignored", word)}};
     }
   }
   return {};

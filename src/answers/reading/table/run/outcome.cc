@@ -91,9 +91,7 @@ class Calculation {
     cut(lines);
     outcome_.line_count = lines.size();
     for (const Line& line : lines) {
-      if (outcome_.lines.size() < Outcome::kLinesMax) {
-        outcome_.lines.push_back(values_of(line.rows));
-      }
+      if (outcome_.lines.size() < Outcome::kLinesMax) { add_line(line.rows); }
       outcome_.rows.insert(outcome_.rows.end(), line.rows.begin(), line.rows.end());
     }
     if (query_.items.size() == 1 && lines.size() == 1) { take_number(query_.items[0]); }
@@ -271,16 +269,14 @@ class Calculation {
     lines.resize(end);
   }
 
-  [[nodiscard]] std::vector<Outcome::Value> values_of(const Rows& rows) const {
-    std::vector<Outcome::Value> values;
-    values.reserve(query_.items.size());
+  void add_line(const Rows& rows) {
+    std::vector<Outcome::Value>& values = outcome_.lines.emplace_back();
     for (const Item item : query_.items) { values.push_back(value_of(item, rows, sheet_)); }
     for (const Column& it : sheet_.columns) {
       if (query_.items.empty() && &sheet_.origin_of(it) == &it) {
         values.push_back(value_of({.column = &it}, rows, sheet_));
       }
     }
-    return values;
   }
 
   void note_units(const Column& amount, const Rows& rows) {
@@ -413,8 +409,7 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
   const bool is_ratio = formula.queries.size() == 2 &&
                         formula.steps.find('/') != std::string::npos &&
                         formula.queries[0].items == formula.queries[1].items;
-  const bool is_share =
-      formula.steps == "qq/" && (is_ratio ? value >= 0 && value <= 1 : formula.is_in_percent);
+  const bool is_share = is_ratio && formula.steps == "qq/" && value >= 0 && value <= 1;
   const bool is_percent = is_share || (is_ratio && formula.numbers == std::vector{100.0});
   const Column& first = *formula.queries[0].items[0].column;
   const auto style_in = [&](const Query& it) {

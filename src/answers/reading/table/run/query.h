@@ -78,7 +78,6 @@ struct Formula {
   std::vector<double> numbers = {};
   std::vector<double> factors = {};                         ///< the numbers in derived columns
   std::vector<std::shared_ptr<const Column>> derived = {};  ///< such as price times quantity
-  bool is_in_percent = false;                               ///< a ratio is shown so
 
   [[nodiscard]] bool is_one_query() const { return steps == "q"; }
   /// Returns the value of the steps, given those of a query, of a number and of two joined by a

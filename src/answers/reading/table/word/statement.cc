@@ -23,12 +23,6 @@ constexpr std::size_t kStatedValuesMax = 8;
 constexpr std::size_t kStatedBytesMax = 300;
 constexpr std::array kCurrencySigns{"$", "€", "£", "¥", "￥", "₹"};
 
-/// Returns the column with the most different texts, which usually are names.
-const Column& names_in(const Sheet& sheet) {
-  return *std::ranges::max_element(sheet.columns, {},
-                                   [](const Column& it) { return it.keys.size(); });
-}
-
 /// Returns the labels of the rows that have a least or greatest number, because "who" or "when"
 /// may be asked.
 std::set<std::string> holders_of(const Verdict& verdict, const Column& labels, bool wants_name) {
@@ -49,6 +43,7 @@ std::set<std::string> holders_of(const Verdict& verdict, const Column& labels, b
   for (const std::uint32_t row : rows) {
     if (column.value(row) == column.value(rows[0])) { names.insert(labels.line(row)); }
   }
+  std::erase_if(names, [](auto& it) { return it.empty() || it.size() > kStatedBytesMax; });
   return names.size() > kStatedValuesMax ? std::set<std::string>() : names;
 }
 
@@ -96,8 +91,7 @@ Statement::Statement(std::string question, std::string_view language, const Verd
                      const Sheet& sheet)
     : question_(std::move(question)),
       language_(language),
-      known_(
-          document::comparable(question_ + rows_text(verdict.outcome, kStatedValuesMax, sheet))) {
+      known_(question_ + rows_text(verdict.outcome, kStatedValuesMax, sheet)) {
   const Query& query = verdict.formula.queries[0];
   for (const std::vector<Outcome::Value>& line : verdict.outcome.lines) {
     for (std::size_t i = 0; i < line.size(); ++i) {
@@ -117,29 +111,29 @@ Statement::Statement(std::string question, std::string_view language, const Verd
     }
     return;
   }
-  const bool wants_name = moa::asked_by(question_).wanted != moa::Wanted::Number;
-  for (const std::string& holder : holders_of(verdict, names_in(sheet), wants_name)) {
-    const bool is_asked = is_named_in(document::comparable(question_), holder) &&
-                                  !verdict.outcome.is_extreme && !query.order
-                              ? true
-                              : verdict.outcome.is_extreme &&
-                                    std::ranges::all_of(verdict.outcome.rows, [&](auto row) {
-                                      return names_in(sheet).text(row) == holder;
-                                    });
-    if (is_asked || moa::as_yes_or_no(document::comparable(holder)) || holder.empty() ||
-        holder.size() > kStatedBytesMax || names_in(sheet).keys.empty()) {
-      continue;
-    }
-    add_name(holder, names_in(sheet));
+  const auto add_holder = [&](const std::string& holder) {
     result_.append(" (").append(holder) += ')';
     facts_.insert(0, holder + ", ");
+  };
+  // The column with the most different texts usually has names.
+  const auto size = [](const Column& it) { return it.keys.size(); };
+  const Column& labels = *std::ranges::max_element(sheet.columns, {}, size);
+  const bool wants_name = moa::asked_by(question_).wanted != moa::Wanted::Number;
+  for (const std::string& holder : holders_of(verdict, labels, wants_name)) {
+    const auto is_its = [&](auto row) { return labels.text(row) == holder; };
+    const bool is_asked =
+        verdict.outcome.is_extreme
+            ? std::ranges::all_of(verdict.outcome.rows, is_its)
+            : !query.order && is_named_in(document::comparable(question_), holder);
+    if (is_asked || moa::as_yes_or_no(document::comparable(holder)) || labels.keys.empty()) {
+      continue;
+    }
+    rivals_ = labels.keys;
+    names_.push_back(document::comparable(holder));
+    add_holder(holder);
   }
-  const Column* const dates = sheet.dates();
-  if (!names_.empty() || dates == nullptr) { return; }
-  for (const std::string& day : holders_of(verdict, *dates, false)) {
-    if (day.empty()) { continue; }
-    result_.append(" (").append(day) += ')';
-    facts_.insert(0, day + ", ");
+  if (names_.empty() && sheet.dates() != nullptr) {
+    std::ranges::for_each(holders_of(verdict, *sheet.dates(), false), add_holder);
   }
 }
 
@@ -152,11 +146,9 @@ void Statement::add(Outcome::Value value, const Column* column, const char* join
       value.shown = document::name_of_month(*month, language_);
     }
     names_.push_back(document::comparable(value.shown));
-    for (unsigned it = 1; it <= 12; ++it) {
-      rivals_.insert(document::comparable(document::name_of_month(it, language_)));
-    }
   } else if (column != nullptr && column->kind == Column::Kind::Text) {
-    add_name(value.shown, *column);
+    if (names_.empty()) { rivals_ = column->keys; }
+    names_.push_back(document::comparable(value.shown));
   } else if (column != nullptr && column->kind == Column::Kind::Number) {
     label = " [" + translated(column->name, language_) + "]";
   }
@@ -164,15 +156,6 @@ void Statement::add(Outcome::Value value, const Column* column, const char* join
   result_.append(result_.empty() ? "" : joint);
   result_ += name.empty() ? value.shown : translated(name, language_) + " = " + value.shown;
   values_.push_back(std::move(value));
-}
-
-void Statement::add_name(const std::string& name, const Column& column) {
-  constexpr std::ptrdiff_t kRivalsMax = 2000;
-  if (names_.empty()) {
-    rivals_.insert(column.keys.begin(),
-                   column.keys.begin() + std::min(std::ssize(column.keys), kRivalsMax));
-  }
-  names_.push_back(document::comparable(name));
 }
 
 prompt::Conversation Statement::conversation() const {
@@ -239,34 +222,37 @@ bool Statement::gives_result(std::string_view reply) const {
   });
 }
 
-/// A name has a capital, and a unit follows its number. So do some small words, and German nouns.
+/// A name has a capital or several ideographs, and a unit follows its number. So do some small
+/// words, and German nouns. Three new words without a frequent one are in another language.
 bool Statement::has_foreign_word(std::string_view reply) const {
-  const std::string known = known_ + " " + document::comparable(facts_);
+  // The examples begin with these two words.
+  const std::string known = known_ + document::comparable(known_ + " you deine " + facts_);
   const std::vector<std::string_view> given = words_of_key(known);
-  std::string small;
-  for (const prompt::Message& it : conversation()) {
-    if (it.role == prompt::Role::Assistant) {
-      small += document::comparable(words_of_key(it.content)[0]) + " ";
-    }
-  }
   bool follows_number = false;
-  int balance = 2;  // each new word costs one, and a frequent one of this language makes up for all
+  bool is_own_language = document::script_of(reply) != document::Script::Latin;
+  int new_words = 0;
   for (const document::Span span : document::words_in(reply)) {
     const std::string word = document::comparable(span.in(reply));
-    const bool is_number = word.find_first_of("0123456789") == 0;
-    const bool is_marked = moa::is_capital(first_code_point(span.in(reply)).code) || follows_number;
+    const char32_t first = first_code_point(span.in(reply)).code;
+    const bool is_number = first >= '0' && first <= '9';
+    const bool is_marked = (moa::is_capital(first) && word.size() > 2) || follows_number ||
+                           (moa::is_han(first) && word.size() > 3);
     follows_number = is_number && reply.substr(span.end).find_first_of(".,;:") != 0;
-    const auto is_part = [&](std::string_view it) {
-      return it.size() > 3 && word.size() > it.size() + 3 && word.find(it) != word.npos;
+    const auto is_in_it = [&](std::string_view it) {
+      const bool may_be_part = moa::is_han(first) || (it.size() > 3 && word.size() > it.size() + 3);
+      return are_one_word(it, word.substr(0, word.find('\''))) ||
+             (may_be_part && word.find(it) != word.npos);
     };
-    const bool is_known = stands_in(word, known) || stands_in(word, small) ||
-                          document::is_frequent(word, language_) ||
-                          has_word(given, words_of_key(word)[0]) ||
-                          std::ranges::any_of(given, is_part);
-    if (is_marked && !is_number && !is_known) { return true; }
-    balance += document::is_frequent(word, language_) ? 100 : is_number || is_known ? 0 : -1;
+    const bool is_frequent = document::is_frequent(word, language_);
+    is_own_language = is_own_language || is_frequent;
+    if (is_number || is_frequent || stands_in(word, known) ||
+        std::ranges::any_of(given, is_in_it)) {
+      continue;
+    }
+    if (is_marked) { return true; }
+    ++new_words;
   }
-  return balance < 0 && document::script_of(reply) == document::Script::Latin;
+  return new_words > 2 && !is_own_language;
 }
 
 std::string Statement::sentence(std::string_view reply) const {

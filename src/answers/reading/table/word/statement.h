@@ -1,6 +1,6 @@
 #pragma once
 
-#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,18 +30,17 @@ class Statement {
  private:
   /// `column` is null if the value is not of its kind, as a count is not.
   void add(Outcome::Value value, const Column* column, const char* joint, const Sentence& name);
-  void add_name(const std::string& name, const Column& column);
   [[nodiscard]] bool gives_result(std::string_view reply) const;
   [[nodiscard]] bool has_foreign_word(std::string_view reply) const;
 
   std::string question_;
   std::string_view language_;
-  std::vector<Outcome::Value> values_;  // that the sentence must have, in this order
-  std::vector<std::string> names_;      // the comparable() texts of the result
-  std::set<std::string> rivals_;        // all those of their column
+  std::vector<Outcome::Value> values_;   // that the sentence must have, in this order
+  std::vector<std::string> names_;       // the comparable() texts of the result
+  std::span<const std::string> rivals_;  // all those of their column
   std::string result_;
   std::string facts_;  // the result with the names of its columns
-  std::string known_;  // the comparable() question, headers and first rows
+  std::string known_;  // the question, the headers and first rows
 };
 
 /// Return the lines, or else the first `count` of the rows, as a table in Markdown.
