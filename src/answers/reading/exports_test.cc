@@ -69,7 +69,9 @@ TEST(Exports, CodeAppliesTheMeaningsAndSaysSo) {
 
 TEST(Exports, WhatWasSpentIsPositiveIfAllOfItsRowsAreDebits) {
   const char* const query = "SUM(amount) FROM t WHERE shop = 'Sol'";
-  EXPECT_TRUE(tells(told_of({kCardExport}, "that I spent at Sol", query, kCardLabels), {"is 33."}));
+  EXPECT_TRUE(
+      tells(told_of({kCardExport}, "spending at Sol? How much did I spend", query, kCardLabels),
+            {"is 33."}));
 }
 
 TEST(Exports, AColumnOfDebitsGetsNoSigns) {

@@ -8,6 +8,10 @@
 #include "base/text.h"
 
 namespace murmur::table {
+
+/// The content of query.gbnf, to which the columns are added. The build defines it.
+extern const std::string_view kQueryGrammar;
+
 namespace {
 
 constexpr std::size_t kShownValues = 12;
@@ -54,50 +58,6 @@ constexpr auto kQueryExamples = std::to_array<QueryExample>({
      R"x(SELECT "unit price" FROM t WHERE "title" = 'Dune';)x"},
 });
 // clang-format on
-
-/// The columns are added to it.
-constexpr std::string_view kQueryGrammar =
-    R"x(free ::= query ";" | formula ";" | unfit
-share ::= "SUM(CASE WHEN " all " THEN " (cell " ELSE 0 END) / SUM(" cell ")" | "1 ELSE 0 END) / COUNT(*)") whole
-whole ::= " FROM t" where? ";"
-difference ::= "(SELECT " single ") - (SELECT " single ");"
-single ::= (column | measure) " FROM t" (" WHERE " condition (" AND " condition)?)? (order " LIMIT 1")?
-pair ::= " IN (" (text ", " text | number ", " number) ")" (" AND " condition)?
-alike ::= "SUM(" cell "), SUM(" cell ")" | "AVG(" cell "), AVG(" cell ")" | "MAX(" cell "), MAX(" cell ")" | "MIN(" cell "), MIN(" cell ")"
-winner ::= " ORDER BY " measure (" DESC" | " ASC") " LIMIT 1;"
-query ::= items " FROM t" where? group? order? (" LIMIT " [1-9] [0-9]?)?
-items ::= "*" | "DISTINCT " column | item (", " item){0,3}
-item ::= cell | measure
-cell ::= column (operator (column | number)){0,5}
-measure ::= "COUNT(*)" | "COUNT(DISTINCT " column ")" | function cell ")"
-function ::= "SUM(" | "AVG(" | "MEDIAN(" | "MIN(" | "MAX("
-formula ::= ([0-9]{1,9} ("." [0-9]{1,6})? operator)? term (operator (term | number)){0,3} (" FROM t" where?)?
-term ::= value | "(" value (operator (value | number)){1,2} ")"
-value ::= measure | "(SELECT " query ")" | "SUM(CASE WHEN " all " THEN " summand " ELSE 0 END)"
-where ::= " WHERE " all
-all ::= any (" AND " any){0,3}
-any ::= either | "(" either ")"
-either ::= condition (" OR " condition){0,3}
-group ::= " GROUP BY " column (", " column)?
-order ::= " ORDER BY " item (" DESC" | " ASC")?
-sign ::= " = " | " <> " | " != " | " < " | " <= " | " > " | " >= "
-is ::= " = " | " <> " | " != "
-in ::= " IN (" | " NOT IN ("
-number ::= "-"? [0-9]{1,15} ("." [0-9]{1,6})?
-inner ::= "(SELECT " (function column ")" | column) " FROM t" (" WHERE " condition)? ")"
-of-number ::= sign (number | column | inner) | " BETWEEN " number " AND " number | in number (", " number){0,5} ")"
-date ::= "'" [0-9]{4} "-" [0-9]{2} "-" [0-9]{2} "'"
-of-date ::= sign (date | inner) | " BETWEEN " date " AND " date | " LIKE '" [0-9]{4} "-" [0-9]{2} "-"? "%'"
-text ::= "'" ([^'\n] | "''")* "'"
-of-text ::= is text | in text (", " text){0,5} ")" | " LIKE " text
-of-any ::= " IS NULL" | " IS NOT NULL"
-operator ::= " * " | " / " | " - " | " + "
-unfit ::= (item ", " | "(SELECT ")? (other | unknown) | items " FROM t" strange | long
-other ::= (function | "MONTH(" | "YEAR(")? "\"" [^"\n]+ "\""
-unknown ::= "PERCENT" | "STD" | "VAR"
-strange ::= (where " AND " | " WHERE ") (other | column (" >" | " <" | " BETWEEN")) | where? " ORDER BY " other
-long ::= items " FROM t" where? group " HAVING"
-)x";
 
 /// A question about spending gets that in place of the amounts.
 bool is_offered(const Column& column, const Question& question) {

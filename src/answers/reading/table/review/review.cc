@@ -121,19 +121,30 @@ Verdict review(const Question& question, std::string_view reply) {
     }
   }
   if (!verdict.fault.empty()) { return verdict; }
-  const auto compare = [&](const Question& asked, Dialect way, const Sentence& guess) {
-    const Verdict second = after_rules(asked, reply, way);
+  const auto compare = [&](const Verdict& second, const Sentence& guess) {
     const std::vector<Sentence> result = difference_of(verdict.outcome, second.outcome);
     if (second.formula.queries.empty() || result.empty()) { return; }  // it may lack a column
     if (!guess.empty()) { verdict.notes.push_back(guess); }
     verdict.notes.push_back(say("table_other_reading", result));
   };
-  if (stands_in("OR", reply)) { compare(question, {dialect.takes_sizes, true}, {}); }
+  if (stands_in("OR", reply)) {
+    const Verdict grouped = after_rules(question, reply, {dialect.takes_sizes, true});
+    if (!grouped.outcome.rows.empty()) { compare(grouped, {}); }
+  }
+  // Where the newest row is first, the next one in time is the one above.
+  const std::size_t step = std::min(reply.find(") + 1;"), reply.find(") - 1;"));
+  if (const Column* const dates = sheet.dates();
+      dates != nullptr && step != reply.npos &&
+      dates->value(0) > dates->value(sheet.rows.size() - 1)) {
+    const std::string turned =
+        std::string(reply).replace(step + 2, 1, reply[step + 2] == '+' ? "-" : "+");
+    compare(after_rules(question, turned, dialect), {});
+  }
   const std::string words = in_words(verdict.formula);
   for (const Sheet& other : sheet.others) {
     const auto used = std::ranges::find_if(
         other.guesses, [&](const auto& it) { return words.find(it.first) != words.npos; });
-    compare(question.about(other), dialect,
+    compare(after_rules(question.about(other), reply, dialect),
             (used == other.guesses.end() ? other.guesses.begin() : used)->second);
   }
   return verdict;

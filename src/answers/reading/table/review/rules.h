@@ -37,7 +37,7 @@ Rule unnamed_factor;  ///< likewise a number in the arithmetic
 Rule unused_value;    ///< a cell, number or month of the question that the query lacks
 Rule unused_word;     ///< likewise a word that some cells have
 Rule unused_column;   ///< likewise one of several columns of numbers
-Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too
+Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too, and "%paid%" finds "unpaid"
 
 // sense.cc looks at its operations.
 Rule sum_of_balance;

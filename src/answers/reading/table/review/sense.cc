@@ -43,7 +43,8 @@ std::set<const Column*> columns_tested(const Query& query) {
 
 /// Returns whether a list allows a column only one value.
 bool fixes(const std::vector<Condition>& list, const Column* column) {
-  return list.size() == 1 && list[0].column == column && list[0].test == Condition::Test::Is;
+  return list.size() == 1 && list[0].column == column && list[0].test == Condition::Test::Is &&
+         list[0].inner.empty();
 }
 
 Verdict senseless(std::string advice) {
@@ -71,7 +72,10 @@ bool misses_neighbour(const Case& it, const Verdict& so_far) {
   };
   const auto places = [](const Condition* one) { return one->column->kind != Column::Kind::Text; };
   return names(words, kOrderWords) && !it.question.single_rows().empty() &&
-         !it.question.cues.difference && it.formula.queries.size() < 2 &&
+         !it.question.cues.difference &&
+         (it.formula.queries.size() == 1 ||
+          (it.formula.queries.empty() &&
+           moa::asked_by(it.question.text).wanted != moa::Wanted::Number)) &&
          std::ranges::none_of(it.formula.queries, has_amount) &&
          (!so_far.fault.empty() || !so_far.doubts.empty() ||
           std::ranges::none_of(conditions_in(it.formula.queries), places));

@@ -289,7 +289,9 @@ Verdict unused_word(const Case& it) {
   // one of the cells shows by itself whether it was meant.
   for (const Question::Part& part : it.question.parts) {
     const bool matters = it.formula.queries[0].measures() || stands_in(part.word, it.question.text);
-    if (!part.is_recent || !matters || words.find(document::comparable(part.word)) != words.npos) {
+    if (!part.is_recent || !matters ||
+        has_word(words_of_key(words), document::comparable(part.word)) ||
+        words.find(document::comparable(part.word)) != words.npos) {
       continue;
     }
     made.doubts.push_back(say("table_word_unused", part.word));
@@ -322,15 +324,20 @@ Verdict longer_value(const Case& it) {
   Verdict made;
   for (const Query& query : it.formula.queries) {
     for (const std::vector<Condition>& list : query.where) {
-      if (list.size() > 1 || list[0].test != Condition::Test::Is) { continue; }
       const Column& column = *list[0].column;
       const std::string key = list[0].key();
-      const auto longer = std::ranges::find_if(
-          column.keys, [&](const std::string& one) { return one != key && stands_in(key, one); });
-      if (longer == column.keys.end()) { continue; }
-      made.notes.push_back(
-          say("table_word_unused",
-              column.texts[static_cast<std::size_t>(longer - column.keys.begin())]));
+      const bool is_exact = list[0].test == Condition::Test::Is;
+      if (list.size() > 1 || (!is_exact && !stands_in(key, it.question.key))) { continue; }
+      const bool has_word =
+          std::ranges::any_of(column.keys, [&](auto& one) { return stands_in(key, one); });
+      const auto other = std::ranges::find_if(column.keys, [&](const std::string& one) {
+        return is_exact ? one != key && stands_in(key, one)
+                        : has_word && one.find(key) != one.npos && !stands_in(key, one);
+      });
+      if (other == column.keys.end()) { continue; }
+      const std::string& text = column.texts[static_cast<std::size_t>(other - column.keys.begin())];
+      if (is_exact) { made.notes.push_back(say("table_word_unused", text)); }
+      if (list[0].value.starts_with('%')) { made.notes.push_back(say("table_name_guessed", text)); }
     }
   }
   return made;

@@ -44,11 +44,16 @@ bool is_like(std::string_view text, std::string_view pattern) {
   return pattern.find_first_not_of('%') == pattern.npos;
 }
 
-double measure(Item item, const Rows& rows) {
+/// Skips the rows without a value, and is NaN if that leaves none.
+double measure(Item item, Rows rows) {
   using enum Item::Function;
   const Column& column = *item.column;
   const auto value = [&](std::uint32_t row) { return column.value(row); };
   if (item.function == Count) { return static_cast<double>(rows.size()); }
+  std::erase_if(rows, [&](auto row) {
+    return item.counts() ? column.cells[row] == 0 : std::isnan(value(row));
+  });
+  if (rows.empty()) { return item.counts() ? 0 : kUnread; }
   if (item.function == Least) { return value(std::ranges::min(rows, {}, value)); }
   if (item.function == Most) { return value(std::ranges::max(rows, {}, value)); }
   if (item.function == Distinct) {
@@ -80,7 +85,9 @@ class Calculation {
     for (const Item& it : used) {
       const bool needs_value =
           it.is_measure() || it.column->is_spending || it.column->meter || it == query_.order;
-      if (needs_value && it.function != Item::Function::Count) { keep_readable(*it.column, rows); }
+      Rows own = rows;
+      if (needs_value && it.function != Item::Function::Count) { keep_readable(*it.column, own); }
+      if (std::ranges::count_if(query_.items, &Item::is_measure) < 2) { rows = std::move(own); }
     }
     drop_uncounted(rows);
     std::vector<Line> lines = lines_of(rows);
@@ -134,6 +141,7 @@ class Calculation {
             std::ranges::any_of(found.lines, differs)) {
           return false;
         }
+        for (const Sentence& its : found.notes) { note(its); }
         it.value = found.lines[0][0].plain;
         if (it.column->kind == Column::Kind::Text) { continue; }
         it.number += inner.items[0].is_measure() ? found.number
@@ -248,7 +256,7 @@ class Calculation {
   void sort(std::vector<Line>& lines) const {
     const Item order = *query_.order;
     for (Line& line : lines) {
-      line.key = order.is_measure() ? SortKey{measure(order, line.rows), ""}
+      line.key = order.is_measure() ? SortKey{std::fmax(measure(order, line.rows), -HUGE_VAL), ""}
                                     : key_at(*order.column, line.rows[0]);
       line.key.first +=
           query_.row_order * 0.5 * line.rows[0] / static_cast<double>(sheet_.rows.size());
@@ -379,6 +387,7 @@ Outcome::Value value_of(Item item, const Rows& rows, const Sheet& sheet) {
   unsigned decimals = column.style.decimals + (item.function == Item::Function::Median ? 1 : 0);
   if (item.function == Item::Function::Mean) { decimals = std::max(decimals, 2U); }
   const double value = item.is_measure() ? measure(item, rows) : column.value(rows[0]);
+  if (std::isnan(value)) { return {}; }
   const bool is_cell =
       !item.is_measure() && (is_day || sheet.origin_of(column).name == column.name);
   return {is_cell ? column.line(rows[0]) : column.shown(value, decimals),

@@ -20,9 +20,14 @@ using Test = Condition::Test;
 
 constexpr std::size_t kTermsMax = 4;
 
-constexpr std::size_t kListsMax = 64;  // of conditions
+constexpr std::size_t kConditionsMax = 400;
 
 bool settle(Query& query);
+
+std::size_t weight_of(const Where& where) {
+  const std::array<Query, 1> one{{{{}, where}}};
+  return conditions_in(one).size();
+}
 
 Column column_of_numbers(Sentence name, const Sheet& sheet) {
   return {.name = std::move(name),
@@ -386,6 +391,7 @@ class QueryParser {
       lists.back().push_back(against_value(tested, is_negated ? Test::IsNot : Test::Is));
     }
     expect(")");
+    has_failed_ = has_failed_ || weight_of(lists) > kConditionsMax;
     return lists;
   }
 
@@ -397,13 +403,16 @@ class QueryParser {
     Where all = next();
     while (take(is_or ? "OR" : "AND")) {
       const Where more = next();
+      has_failed_ = has_failed_ || (weight_of(all) * (is_or ? more.size() : 1)) +
+                                           (weight_of(more) * (is_or ? all.size() : 1)) >
+                                       kConditionsMax;
+      if (has_failed_) { break; }
       if (!is_or) { all.insert(all.end(), more.begin(), more.end()); }
       for (const std::vector<Condition>& list : is_or ? std::exchange(all, {}) : Where()) {
         for (const std::vector<Condition>& other : more) {
           std::ranges::copy(other, std::back_inserter(all.emplace_back(list)));
         }
       }
-      has_failed_ = has_failed_ || all.size() > kListsMax;
     }
     return all;
   }

@@ -292,6 +292,42 @@ TEST(TableQuestion, FindsTheRowBesideANamedOne) {
              "SELECT rider FROM t WHERE place > (SELECT place FROM t WHERE rider = 'Bo Berg')"));
 }
 
+TEST(TableQuestion, GivesBothNeighboursIfTheNewestRowIsFirst) {
+  EXPECT_EQ(
+      judged("day,shop\n2025-03-09,Oak\n2025-03-05,Ikea\n2025-03-01,Elm\n",
+             "Which shop came after Ikea?",
+             "SELECT shop FROM t WHERE rowid = (SELECT rowid FROM t WHERE shop = 'Ikea') + 1;"),
+      "Elm / Read the other way, the result is Oak. Check which you mean.");
+}
+
+TEST(TableQuestion, EachMeasureHasItsOwnRows) {
+  EXPECT_TRUE(judged("what,paid,got\nTea,10,\nJam,25,\nPay,,900\nOil,7,\n", "paid and got",
+                     "SELECT SUM(paid), SUM(got), COUNT(*) FROM t")
+                  .starts_with("42 900 4 /"));
+}
+
+TEST(TableQuestion, WarnsOfAWordThatIsFoundWithinAnother) {
+  const auto of = [](const char* question, const std::string& word) {
+    return judged("state,amount\nPaid,3\nUnpaid,50\nPaid late,9\n", question,
+                  "SELECT SUM(amount) FROM t WHERE state LIKE '%" + word + "%'");
+  };
+  EXPECT_TRUE(of("What was paid?", "paid").starts_with("62 / The question does not name “Unpaid”"));
+  EXPECT_EQ(of("What was late?", "late"), "9");
+}
+
+TEST(TableQuestion, RefusesAQueryThatWouldFillTheMemory) {
+  std::string values = "1";
+  for (int i = 0; i < 29; ++i) { values += ", 1"; }
+  std::string where = "amount > 0";
+  for (int depth = 0; depth < 8; ++depth) {
+    where.insert(0, "amount = (SELECT amount FROM t WHERE ")
+        .append(") OR amount NOT IN (")
+        .append(values) += ')';
+  }
+  EXPECT_TRUE(judged(kShopping, "?", "SELECT COUNT(*) FROM t WHERE " + where)
+                  .starts_with("! the question does not fit"));
+}
+
 TEST(TableQuestion, AResultThatRepeatsTheQuestionIsNone) {
   EXPECT_TRUE(judged(kRace, "Who rides for Elm?", "SELECT team FROM t WHERE team = 'Elm'")
                   .starts_with("! "));
