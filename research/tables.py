@@ -182,7 +182,7 @@ def run(options: argparse.Namespace) -> None:
             for name, setting, case in trials:
                 said.clear()
                 trial = f"{setting}/{case.name}"
-                record = {"trial": trial, "setting": setting, "language": case.language}
+                record: Json = {"trial": trial, "setting": setting, "language": case.language}
                 record |= {"question": case.question, "wanted": case.answer}
                 text = Text(case.file_name, case.table, case.second)
                 record |= timed(systems[name], text, case.question)

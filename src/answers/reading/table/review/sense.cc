@@ -250,20 +250,17 @@ Verdict period_of_use(const Case& it) {
   return made;
 }
 
-/// Among dated amounts or money, a column of a few values may mark refunds or failed payments.
+/// A column of two values, or in a ledger of a few, may mark refunds or failed payments.
 Verdict parts_of_sum(const Case& it) {
   Verdict made;
   for (const Query& query : it.formula.queries) {
     const auto sum = std::ranges::find(query.items, Item::Function::Sum, &Item::function);
-    if (sum == query.items.end() || query.limit > 0 || query.order ||
-        it.outcome.mixed_unit != nullptr ||
-        (it.sheet.dates() == nullptr && !is_money(sum->column->style) &&
-         sum->column->style.decimals != 2)) {
-      continue;
-    }
+    if (sum == query.items.end() || query.order || it.outcome.mixed_unit != nullptr) { continue; }
+    const Amount& style = sum->column->style;
+    const bool is_ledger = it.sheet.dates() != nullptr || is_money(style) || style.decimals == 2;
     for (const Column& column : it.sheet.columns) {
-      if (column.keys.empty() || column.keys.size() > kFewValues + 1 || column.is_category ||
-          !column.repeats() || query.uses(column)) {
+      if (column.keys.empty() || column.keys.size() > 1 + (is_ledger ? kFewValues : 2) ||
+          column.is_category || !column.repeats() || query.uses(column)) {
         continue;
       }
       Query each = query;

@@ -36,9 +36,9 @@ struct Condition {
   enum class Test { Is, IsNot, Below, AtMost, Above, AtLeast, Like };
   const Column* column = nullptr;
   Test test = Test::Is;
-  std::string value = {};         ///< empty: an empty cell. With Like, % and _ are SQL's wildcards.
-  double number = 0;              ///< the value, for a column of numbers or dates
-  std::vector<Query> inner = {};  ///< none, or one whose result plus `number` is the value
+  std::string value = {};    ///< empty: an empty cell. With Like, % and _ are SQL's wildcards.
+  double number = 0;         ///< the value, for a column of numbers or dates
+  std::vector<Query> inner;  ///< none, or one whose result plus `number` is the value
 
   /// Return the value without wildcards at its ends, and the comparable() form of that.
   [[nodiscard]] std::string text() const;
