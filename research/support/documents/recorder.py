@@ -67,7 +67,7 @@ def replaying(recording: Recording, said: list[str]) -> Iterator[str]:
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def reply(self, status: int, body: str, media_type: str = "application/json") -> None:
-            with contextlib.suppress(ConnectionError):  # the node no longer needs it
+            with contextlib.suppress(ConnectionError):  # a node may cancel its request
                 self.send_response(status)
                 self.send_header("Content-Type", media_type)
                 self.send_header("Content-Length", str(len(body.encode())))

@@ -24,7 +24,7 @@ constexpr std::array kRules{
     // Whether it answers the question.
     unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
     netted_sides, first_for_last,
-    // What its result is made of.
+    // These only add notes on the result.
     period_of_use, parts_of_sum, repeated_rows};
 // clang-format on
 

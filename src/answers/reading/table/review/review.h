@@ -26,7 +26,7 @@ enum class Shape { Any, Share, Difference, Choice, Neighbour };
 /// Describes a column to a model, with all of its texts if it has at most so many.
 [[nodiscard]] std::string column_line(const Column& column, std::size_t texts_max);
 
-/// What one rule, or the whole review, says about a model's query.
+/// A judgement of a model's query. Each rule returns one, and so does the whole review.
 struct Verdict {
   Sentence fault = {};        ///< why it gives no number; empty: it gives one
   std::string advice = {};    ///< for the model's second attempt; empty: that would not help
@@ -36,7 +36,7 @@ struct Verdict {
   std::vector<Sentence> notes = {};
   /// Words of the question that it may have misread. A second opinion that agrees clears them.
   std::vector<Sentence> doubts = {};
-  /// Of a rule: the query that it puts in its place, if any. Of the review: the one that was run.
+  /// A rule sets it to replace the query. The review returns the query that it has run.
   Formula formula = {};
   Outcome outcome = {};  ///< only of the review
 };

@@ -31,7 +31,7 @@ Rule subtract_refunds;   ///< from the spending on one of many payees or purpose
 // words.cc holds the query against the question's names and numbers.
 Rule unknown_value;   ///< no row has a text of the query
 Rule unnamed_year;    ///< the model has chosen one of several years
-Rule unnamed_day;     ///< it has made a month into its first day
+Rule unnamed_day;     ///< it has made a month into its first day; may replace the query
 Rule unnamed_value;   ///< a condition that the question does not have
 Rule unnamed_factor;  ///< likewise a number in the arithmetic
 Rule unused_value;    ///< a cell, number or month of the question that the query lacks
