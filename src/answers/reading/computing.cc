@@ -367,9 +367,11 @@ class Computing final : public Machine {
     const Wish wish = inquiry_->wish();
     const bool measures = std::ranges::any_of(verdict.formula.queries, &table::Query::measures) ||
                           (!has_prose_ && wish.request == Request::Calculation);
-    const bool is_final = is_too_long() ? measures && question_->single_rows().empty()
-                                        : verdict.is_declined && (measures || wish.may_calculate) &&
-                                              has_only_tables(*inquiry_);
+    const bool is_final =
+        is_too_long()
+            ? measures &&
+                  std::ranges::none_of(question_->mentions, &table::Question::Mention::is_one_row)
+            : verdict.is_declined && (measures || wish.may_calculate) && has_only_tables(*inquiry_);
     for (const Sentence& note : verdict.notes) { inquiry_->note(note); }
     // A model that has said NONE, and reads anyway, mostly makes an answer up.
     const bool may_read = inquiry_->fits() && !run.obstacle() && (!said_none_ || was_advised_);

@@ -84,6 +84,9 @@ TEST(Computing, LetsTheModelAnswerAfterAFailureOnlyIfItSeesAllRows) {
   ReadingRun one(plan_on_table(times("East,3\n", 3000) + "P1600,9\n"),
                  "How many of P1600 do we have?", 1);
   EXPECT_EQ(one.play(model), "It is 9.");
+  ReadingRun word(plan_on_table(times("East,3\n", 3000) + "Isle of Wight,9\n"),
+                  "What is the total amount without the isle?", 1);
+  EXPECT_TRUE(word.play(model).starts_with("No number"));
   ReadingRun none(plan_on_table(), "What is the total weight?", 1);
   EXPECT_TRUE(none.play([](const Seen&) { return Reply{"NONE"}; }).starts_with("No number"));
 }

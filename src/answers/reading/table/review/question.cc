@@ -158,10 +158,14 @@ Question Question::about(const Sheet& other) const {
   return same;
 }
 
+bool Question::Mention::is_one_row() const {
+  return is_required && std::ranges::count(column->cells, text) == 1;
+}
+
 std::vector<std::string> Question::single_rows() const {
   std::vector<std::string> all;
   for (const Mention& it : mentions) {
-    if (!it.is_required || std::ranges::count(it.column->cells, it.text) != 1) { continue; }
+    if (!it.is_one_row()) { continue; }
     all.push_back(it.column->sql + " = '");
     for (const char c : folded(without_ditto(it.column->texts[it.text]))) {
       all.back().append(c == '\'' ? 2 : 1, c);

@@ -34,6 +34,7 @@ struct Question {
     bool is_required = false;  ///< it is neither a word of chance, nor only in earlier turns
 
     [[nodiscard]] const std::string& key() const { return column->keys[text]; }
+    [[nodiscard]] bool is_one_row() const;
   };
 
   /// A word of the question that is a part of some cells, such as a shop's name in a booking line.
