@@ -37,11 +37,21 @@ async function heard(observer, node, isBusy = false) {
   await eventually(async () => (await load())?.running > 0 === isBusy, `${node.name}'s load`);
 }
 
-/** Keeps a node writing until the test ends. */
-async function occupy(t, node) {
-  const endless = { model: 'local', stream: true, ignore_eos: true, grammar: 'root ::= "a" root' };
-  const stream = await node.client.chat.completions.create(ask('Hi', endless));
-  t.after(() => stream.controller.abort());
+/**
+ * Keeps a node writing, however soon a fast machine fills its context. Call the result to end that,
+ * since a node that is stopped finishes its answers first.
+ */
+function occupy(t, node) {
+  const endless = { model: 'local', ignore_eos: true, grammar: 'root ::= "a" root' };
+  // The engine checks no guesses for such a request; with them it can take under two seconds.
+  const body = ask('Hi', { ...endless, post_sampling_probs: true });
+  const end = new AbortController();
+  t.after(() => end.abort());
+  const write = () => node.client.chat.completions.create(body, { signal: end.signal });
+  const goOn = () => write().then(goOn, () => {});
+  goOn();
+  goOn(); // waits in the queue, so that there is no pause between two answers
+  return () => end.abort();
 }
 
 test('the member that has read a chat goes on with it, wherever its user asks', async (t) => {
@@ -64,7 +74,7 @@ for (const family of ['granite', 'gemma3', 'qwen35']) {
     await chat.ask(desk, story(1, 1200));
     const beginning = Object.assign(new Chat(''), { messages: [...chat.messages] });
     await chat.ask(desk, `The safe opens with 4711. ${story(2, 900)}`);
-    await occupy(t, desk);
+    const release = occupy(t, desk);
     await heard(attic, desk, true);
 
     // Attic is shown the first turn and another question.
@@ -84,6 +94,7 @@ for (const family of ['granite', 'gemma3', 'qwen35']) {
     assert.ok(distance(turn, expected) < rounding, `${turn.odds} are not ${expected.odds}`);
     const [first, second] = given(desk).map((it) => it[2]);
     assert.ok(first < second, 'the first state had none of the later tokens');
+    release();
   });
 }
 
@@ -106,7 +117,7 @@ test('only members that may see a chat get its state, and none of a private one'
   const wishes = [{ model: 'local' }, { murmur: { layers: 0 } }, {}];
   const chats = wishes.map(() => new Chat(''));
   for (const [i, chat] of chats.entries()) await chat.ask(desk, story(i + 1, 900), wishes[i]);
-  await occupy(t, desk);
+  const release = occupy(t, desk);
   await heard(attic, desk, true);
 
   const read = async (chat, node) => (await chat.probe(node, 'So?')).read;
@@ -119,6 +130,7 @@ test('only members that may see a chat get its state, and none of a private one'
   assert.ok((await read(chats[2], attic)) < 100);
   await askLibrary(attic, 8);
   assert.equal(given(desk).length, 2);
+  release();
 });
 
 test("a member's chat is kept only if both keep chats, and leave erases it", async (t) => {
