@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures and plots the waits of one long chat through a household's day.
 
-    research/day.py MODEL.gguf --out day.jsonl --earlier OLD/murmur --ollama "$(which ollama)"
+    research/day.py MODEL.gguf --out day.jsonl --ollama "$(which ollama)"
     research/day.py MODEL.gguf --out day.jsonl --plot day.svg
 
 Each system gets two emulated devices with one core each. Run it as root. The same command resumes.
@@ -41,11 +41,6 @@ EVENTS = (
     "after a restart",
     "on the other device",
     "there, while the first is busy",
-)
-# The template that Ollama chooses for an imported file may leave the system prompt out.
-OLLAMA_TEMPLATE = (
-    'TEMPLATE """{{ range .Messages }}### {{ .Role }}:\n{{ .Content }}\n\n{{ end }}'
-    '### assistant:\n"""\n'
 )
 GOSSIP_S = 3  # a person takes longer to reach the other device
 
@@ -104,7 +99,7 @@ def morning(host: Host, api: Api, model: str, texts: Json, data: pathlib.Path) -
     return chat, turns
 
 
-def murmur_day(setup: Setup, lab: Lab, texts: Json, keeps: list[str]) -> Json:
+def murmur_day(setup: Setup, lab: Lab, texts: Json) -> Json:
     desk, attic = lab.hosts
     cluster = HostCluster(setup.murmur, setup.logs)
     flags = ["--threads", 1, "--ctx", CONTEXT_TOKENS, "--no-exam"]
@@ -112,7 +107,7 @@ def murmur_day(setup: Setup, lab: Lab, texts: Json, keeps: list[str]) -> Json:
     shelf.parent.mkdir(0o700)
     shelf.mkdir()
     (shelf / setup.model.name).symlink_to(setup.model)
-    cluster.add(desk, [*flags, *keeps, "--model", "none"], setup.log(desk))
+    cluster.add(desk, [*flags, "--keep-chats", "--model", "none"], setup.log(desk))
     chat, turns = morning(desk, desk.api, setup.model.stem, texts, setup.logs)
 
     def start(host: Host) -> None:
@@ -147,10 +142,10 @@ def murmur_day(setup: Setup, lab: Lab, texts: Json, keeps: list[str]) -> Json:
 def ollama_day(setup: Setup, lab: Lab, texts: Json, ollama: str) -> Json:
     """A second Ollama knows nothing of the first, so it does not matter whether that is busy."""
     os.environ["OLLAMA_CONTEXT_LENGTH"] = str(CONTEXT_TOKENS)
-    api = start_ollama(setup, lab, ollama, OLLAMA_TEMPLATE)
+    api = start_ollama(setup, lab, ollama)
     chat, turns = morning(lab.hosts[0], api, "same", texts, setup.logs)
     for event in EVENTS[4:6]:
-        api = start_ollama(setup, lab, ollama, OLLAMA_TEMPLATE)
+        api = start_ollama(setup, lab, ollama)
         load(api, "same")
         turns[event] = [chat.turn(api, "same")]
         lab.hosts[0].shut_down()
@@ -172,7 +167,7 @@ def texts_for(setup: Setup, host: Host, tokens: int) -> Json:
 
 
 def plot(path: pathlib.Path, waits: dict[str, dict[str, list[float]]]) -> None:
-    colours = ("#0072b2", "#e69f00", "#999999")
+    colours = ("#0072b2", "#999999")
     blocks, bars = {}, []
     for number, (system, by_event) in enumerate(waits.items()):
         place = (number - (len(waits) - 1) / 2) * 0.27
@@ -182,7 +177,7 @@ def plot(path: pathlib.Path, waits: dict[str, dict[str, list[float]]]) -> None:
         ]
         bars.append(
             f"$s{number} using 2:1:(0):2:($1-0.12):($1+0.12) with boxxyerror "
-            f'fs solid noborder lc rgb "{colours[number % 3]}" title "{system}"'
+            f'fs solid noborder lc rgb "{colours[number % 2]}" title "{system}"'
         )
         bars.append(
             f'$s{number} using 2:1:(sprintf($2 < 10 ? "%.1f" : "%.0f", $2)) '
@@ -206,24 +201,19 @@ def main() -> None:
     parser.add_argument("--out", type=pathlib.Path, required=True, help="the file of raw results")
     parser.add_argument("--tokens", type=int, default=4000, help="of the chat; default: 4000")
     parser.add_argument("--rounds", type=int, default=1, help="default: 1")
-    parser.add_argument("--earlier", type=pathlib.Path, help="release 50c2586a, with its engine")
     parser.add_argument("--ollama", metavar="PROGRAM", help="measure it too")
     parser.add_argument("--plot", type=pathlib.Path, help="draw the medians into this SVG file")
     args = parser.parse_args()
     enter_namespaces([sys.executable, *sys.argv])
-    systems: dict[str, tuple[pathlib.Path, Callable[[Setup, Lab, Json], Json]]] = {
-        "Murmur": (program.MURMUR, partial(murmur_day, keeps=["--keep-chats"]))
-    }
-    if args.earlier:
-        systems["Murmur 50c2586a"] = (args.earlier, partial(murmur_day, keeps=[]))
+    systems: dict[str, Callable[[Setup, Lab, Json], Json]] = {"Murmur": murmur_day}
     if args.ollama:
-        systems["Ollama"] = (program.MURMUR, partial(ollama_day, ollama=args.ollama))
+        systems["Ollama"] = partial(ollama_day, ollama=args.ollama)
     for number in range(args.rounds):
-        for system, (murmur, live) in systems.items():
+        for system, live in systems.items():
             if (trial := f"{system}/{number}") in finished_in(args.out):
                 continue
             with tempfile.TemporaryDirectory() as logs:
-                setup = Setup(murmur, args.model.resolve(), Link(1), 1, pathlib.Path(logs))
+                setup = Setup(program.MURMUR, args.model.resolve(), Link(1), 1, pathlib.Path(logs))
                 with devices(setup, (1, 1)) as lab:
                     turns = live(setup, lab, texts_for(setup, lab.hosts[0], args.tokens))
             append(args.out, {"trial": trial, "turns": turns})

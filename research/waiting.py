@@ -31,6 +31,11 @@ from testbed.waiting import LabError
 CONTEXT_TOKENS = 4096
 RPC_MODES = ("layer", "tensor")
 LOAD_TIMEOUT_S = 1800
+# The template that Ollama chooses for an imported file may leave parts of a chat out.
+OLLAMA_TEMPLATE = (
+    'TEMPLATE """{{ range .Messages }}### {{ .Role }}:\n{{ .Content }}\n\n{{ end }}'
+    '### assistant:\n"""\n'
+)
 CLAUSES = (
     "Die Miete für Raum {} beträgt {} Euro im Monat.",
     "The tenant of room {} may end the lease with {} days of notice.",
@@ -108,14 +113,14 @@ def start_rpc(setup: Setup, lab: Lab, mode: str = "layer") -> Api:
     return api
 
 
-def start_ollama(setup: Setup, lab: Lab, ollama: str, template: str = "") -> Api:
+def start_ollama(setup: Setup, lab: Lab, ollama: str) -> Api:
     host = lab.hosts[0]
     api = Api(11434, host.connect)
     settings = {"HOME": str(setup.logs), "OLLAMA_NO_CLOUD": "1", "OLLAMA_KEEP_ALIVE": "1h"}
     host.start([ollama, "serve"], setup.log(host), **settings)
     host.wait_until(lambda: api.status_of("/"), "Ollama")
     recipe = setup.logs / "Modelfile"
-    recipe.write_text(f"FROM {setup.model}\nPARAMETER num_thread 1\n{template}")
+    recipe.write_text(f"FROM {setup.model}\nPARAMETER num_thread 1\n{OLLAMA_TEMPLATE}")
     if host.output_of([ollama, "create", "same", "--file", recipe]) is None:
         raise LabError("Ollama does not take the model")
     return api

@@ -27,7 +27,7 @@ from testbed.say import say
 from testbed.statistics import figure
 from testbed.tables import print_table
 from testbed.waiting import LabError
-from waiting import CONTEXT_TOKENS, LOAD_TIMEOUT_S, RPC_MODES, start_ollama, start_rpc
+from waiting import CONTEXT_TOKENS, LOAD_TIMEOUT_S, RPC_MODES, contract, start_ollama, start_rpc
 
 PROMPTS = {
     "tune": (
@@ -88,6 +88,7 @@ class Case:
     guesses: bool = True
     has_trace: bool = True  # only then may the helper give a second opinion
     right: float = 0  # the share of a scripted guesser's token in the answer
+    before: tuple[Json, ...] = ()  # the chat's earlier messages
 
 
 PLAIN = "without guesses"
@@ -103,7 +104,8 @@ CASES = {
 
 
 def request(case: Case, text: str, tokens: int) -> Json:
-    body: Json = {"model": case.model, "messages": [{"role": "user", "content": text}]}
+    messages = [*case.before, {"role": "user", "content": text}]
+    body: Json = {"model": case.model, "messages": messages}
     body |= {"max_tokens": tokens, "stream": True, "stream_options": {"include_usage": True}}
     body |= {"temperature": 0} if case.is_greedy else {}
     if case.right:  # XTC takes away the likelier of the two tokens by chance
@@ -137,6 +139,7 @@ def ask(lab: Lab, api: Api, case: Case, text: str, tokens: int) -> Json:
         "bytes_per_token": (lab.bytes() - sent) / ends["usage"]["completion_tokens"],
         "help": [it["text"] for it in ends.get("murmur", {}).get("checks", [])],
         "text": written,
+        "prompt_tokens": ends["usage"]["prompt_tokens"],
     }
 
 
@@ -172,8 +175,13 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
         systems[f"llama.cpp RPC by {mode}s"] = (start_rpc(setup, lab, mode), Case("any"))
     if args.ollama:
         systems["Ollama"] = (start_ollama(setup, lab, args.ollama), Case("same"))
+    earlier = (
+        {"role": "user", "content": contract(writer.api, args.chat, 1)},
+        {"role": "assistant", "content": "It sets the rent and the rules for each room."},
+    )
+    before = earlier if args.chat else ()
     return {
-        name: (api, dataclasses.replace(case, right=args.right))
+        name: (api, dataclasses.replace(case, right=args.right, before=before))
         for name, (api, case) in systems.items()
     }
 
@@ -181,9 +189,10 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
 def measure(trials: dict[str, str], args: argparse.Namespace, setup: Setup) -> None:
     with devices(setup, (1, 1)) as lab:
         systems = start_systems(args, setup, lab)
+        together = Case(before=systems[PLAIN][1].before)
         for number, (trial, text) in enumerate(trials.items()):
             # So every answer starts from the same cache, and rounds alike. The helper reads too.
-            list(lab.hosts[0].api.chunks(request(Case(), text, 8), LOAD_TIMEOUT_S))
+            list(lab.hosts[0].api.chunks(request(together, text, 8), LOAD_TIMEOUT_S))
             answers = {}
             for name in list(systems)[:: -1 if number % 2 else 1]:
                 is_steady = name.startswith((PLAIN, "Ollama", "llama.cpp RPC"))
@@ -218,6 +227,7 @@ def main() -> None:
     add("--count", type=int, help="of prompts; default: all")
     add("--tokens", type=int, default=128, help="of an answer; default: 128")
     add("--plain-tokens", type=int, default=128, help="of one without guesses; default: 128")
+    add("--chat", type=int, default=0, metavar="TOKENS", help="before each prompt; at most 3700")
     add("--own", action="store_true", help="load the guesser on the writer's device too")
     add("--split", action="store_true", help="split the writer over both, for --cases far")
     add("--draft", action="store_true", help="measure llama.cpp's own speculation too")
@@ -229,6 +239,7 @@ def main() -> None:
     enter_namespaces([sys.executable, *sys.argv])
     label = f"{args.writer.stem}, {'own ' * args.own}{args.guesser.stem}, {args.prompts}"
     label += ", split" * args.split + (args.label and f", {args.label}")
+    label += f", after {args.chat} tokens" * bool(args.chat)
     label += f", right {args.right}" * bool(args.right)
     prompts = enumerate(PROMPTS[args.prompts][: args.count])
     done = finished_in(args.out)
