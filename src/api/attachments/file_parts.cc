@@ -17,8 +17,7 @@ namespace {
 using FileOrError = Result<AttachedFile, ApiError>;
 
 std::string_view string_at(const Field& object, std::string_view name) {
-  const Field field = object.child(name);
-  return field.is_text() ? *field.text() : std::string_view();
+  return object.child(name).if_text().value_or("");
 }
 
 ApiError bad_file_part(const std::string& param, std::string_view why) {
@@ -86,9 +85,8 @@ FileOrError read_anthropic_document(const Field& block, const std::string& param
   AttachedFile file{.name = std::string(string_at(block, "title")), .param = param};
   file.may_be_cited = block.child("citations").child("enabled").json() != "false";
   if (std::optional<std::string> text = text_of_document(block)) {
-    const Field blocks = source.child("content");
     std::size_t at = 0;
-    for (const Field& it : blocks.is_list() ? blocks.items(blocks.size()) : std::vector<Field>()) {
+    for (const Field& it : source.child("content").entries()) {
       file.blocks.push_back(at);
       at += string_at(it, "text").size();
       at += at > 0 ? 2 : 0;
@@ -132,12 +130,10 @@ std::optional<std::string> text_of_document(const Field& part) {
   const std::string_view type = string_at(source, "type");
   if (type != "text" && type != "content") { return std::nullopt; }
   const Field content = source.child(type == "text" ? "data" : "content");
-  std::string text(content.is_text() ? *content.text() : "");
-  if (content.is_list()) {
-    for (const Field& block : content.items(content.size())) {
-      if (string_at(block, "type") != "text") { return std::nullopt; }
-      text.append(text.empty() ? "" : "\n\n").append(string_at(block, "text"));
-    }
+  std::string text(content.if_text().value_or(""));
+  for (const Field& block : content.entries()) {
+    if (string_at(block, "type") != "text") { return std::nullopt; }
+    text.append(text.empty() ? "" : "\n\n").append(string_at(block, "text"));
   }
   if (trimmed(text).empty()) { return std::nullopt; }
   return text;
@@ -157,14 +153,6 @@ ApiError document_not_found(const AttachedFile& file) {
 }
 
 namespace {
-
-bool has_value(const Field& object, std::string_view name, std::string_view value) {
-  return object.child(name).is_text() && object.child(name).text() == value;
-}
-
-std::vector<Field> entries_of(const Field& list) {
-  return list.is_list() ? list.items(list.size()) : std::vector<Field>();
-}
 
 std::string_view conversation_member(ApiFormat api_format) {
   return api_format == ApiFormat::Responses ? "input" : "messages";
@@ -216,9 +204,9 @@ class FileTaker {
 
   /// Takes the `images` of one of Ollama's messages or prompts. Returns whether it has any.
   bool take_images(const Field& object, const std::string& path, bool is_old) {
-    const auto images = takes_pictures_ ? entries_of(object.child("images")) : std::vector<Field>();
+    const auto images = takes_pictures_ ? object.child("images").entries() : std::vector<Field>();
     for (const Field& image : images) {
-      keep(read_picture_part(image.is_text() ? *image.text() : "", path + "images"), is_old);
+      keep(read_picture_part(image.if_text().value_or(""), path + "images"), is_old);
     }
     return !images.empty();
   }
@@ -232,23 +220,24 @@ class FileTaker {
     bool ends_turn = false;  // no user message follows directly
   };
 
-  static bool is_user(const Field& message) { return has_value(message, "role", "user"); }
+  static bool is_user(const Field& message) { return string_at(message, "role") == "user"; }
   static bool is_answer(const Field& message) {
-    return has_value(message, "role", "assistant") || has_value(message, "type", "function_call");
+    return string_at(message, "role") == "assistant" ||
+           string_at(message, "type") == "function_call";
   }
 
   /// Returns nothing if the message had only files, and its neighbour has the question.
   std::optional<std::string> without_files(const Field& message, const Place& place) {
     const Field content = message.child("content");
-    const bool may_attach = is_user(message) || has_value(message, "role", "system") ||
-                            has_value(message, "role", "developer");
+    const bool may_attach = is_user(message) || string_at(message, "role") == "system" ||
+                            string_at(message, "role") == "developer";
     if (!may_attach || !content.is_list()) {
       has_question_ = is_user(message);
       const bool has_images = may_attach && take_images(message, place.path + ".", place.is_old);
       return has_images ? with_new_value(message, "images", "[]") : message.json();
     }
     const std::size_t files_before = files_.size();
-    std::vector<std::string> kept = take_parts(entries_of(content), place);
+    std::vector<std::string> kept = take_parts(content.entries(), place);
     has_question_ = has_question_ && is_user(message);
     if (files_.size() == files_before) { return message.json(); }
     if (is_user(message) && place.ends_turn && !has_question_) {
@@ -280,7 +269,7 @@ class FileTaker {
     if (const auto picture = picture_in(part); picture && takes_pictures_) {
       return keep(read_picture_part(*picture, param), is_old);
     }
-    if (!has_value(part, "type", file_part_type(api_format_))) { return false; }
+    if (part.child("type").if_text() != file_part_type(api_format_)) { return false; }
     if (is_inline(part) && !(takes_texts_ && text_of_document(part))) { return false; }
     return keep(read_file_part(api_format_, part, param), is_old);
   }
@@ -297,8 +286,8 @@ class FileTaker {
   }
 
   static bool is_inline(const Field& part) {
-    return has_value(part.child("source"), "type", "text") ||
-           has_value(part.child("source"), "type", "content");
+    return string_at(part.child("source"), "type") == "text" ||
+           string_at(part.child("source"), "type") == "content";
   }
 
   [[nodiscard]] std::string text_part(std::string_view text) const {
@@ -318,23 +307,22 @@ class FileTaker {
 
 /// Returns whether one of Anthropic's messages has a document that is more than text.
 bool has_document_file(const Field& message) {
-  return std::ranges::any_of(entries_of(message.child("content")), [](const Field& part) {
+  return std::ranges::any_of(message.child("content").entries(), [](const Field& part) {
     const Field source = part.child("source");
-    return has_value(part, "type", "document") &&
-           (has_value(source, "type", "base64") || has_value(source, "type", "file"));
+    return string_at(part, "type") == "document" &&
+           (string_at(source, "type") == "base64" || string_at(source, "type") == "file");
   });
 }
 
 bool is_for_plan(const Field& body, const DetachOptions& options) {
-  const Field model = body.child("model");
-  return options.names_plan(std::string(model.is_text() ? *model.text() : ""));
+  return options.names_plan(std::string(string_at(body, "model")));
 }
 
 Result<void, ApiError> take_files(Detached& request, const DetachOptions& options) {
   JsonReader reader(request.body, kTranslationLimits);
   const Field root = reader.root();
   const std::string_view member = conversation_member(options.api_format);
-  const std::vector<Field> entries = entries_of(root.child(member));
+  const std::vector<Field> entries = root.child(member).entries();
   const bool takes_texts = (is_for_plan(root, options) && root.child("tools").size() == 0) ||
                            std::ranges::any_of(entries, has_document_file);
   const bool takes_pictures =
@@ -368,7 +356,7 @@ class LongTextTaker {
     }
     if (!given.is_list()) { return given.json(); }
     std::vector<std::string> entries;
-    for (const Field& entry : entries_of(given)) { entries.push_back(inside(entry, role)); }
+    for (const Field& entry : given.entries()) { entries.push_back(inside(entry, role)); }
     return as_json_list(entries);
   }
 

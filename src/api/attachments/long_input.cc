@@ -173,10 +173,9 @@ bool describes_tools(const Field& body) {
   std::string system = body.child("system").json() + body.child("instructions").json();
   std::string answer;
   const Field turns = body.child(body.child("input").is_list() ? "input" : "messages");
-  for (const Field& turn : turns.is_list() ? turns.items(turns.size()) : std::vector<Field>()) {
+  for (const Field& turn : turns.entries()) {
     if (turn.child("tools").size() > 0) { return true; }
-    const Field name = turn.child("role");
-    const auto role = prompt::role_from(name.is_text() ? *name.text() : "");
+    const auto role = prompt::role_from(turn.child("role").if_text().value_or(""));
     if (role == Role::System) { system += turn.child("content").json(); }
     if (role == Role::Assistant) { answer = turn.child("content").json(); }
   }

@@ -172,9 +172,7 @@ constexpr std::size_t kDescriptionBytesMax = 100;
 
 /// Adds "name (description)" for each property in a schema, at any depth and in its definitions.
 void list_properties(const Field& schema, std::vector<std::string>& fields) {
-  if (schema.is_list()) {
-    for (const Field& entry : schema.items(schema.size())) { list_properties(entry, fields); }
-  }
+  for (const Field& entry : schema.entries()) { list_properties(entry, fields); }
   if (!schema.is_object()) { return; }
   for (const std::string_view group : {"properties", "$defs", "definitions"}) {
     const Field members = schema.child(group);

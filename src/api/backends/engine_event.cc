@@ -24,11 +24,7 @@ std::optional<std::uint32_t> tokens(const Field& field) {
 
 bool has_text(const Field& field) { return field.is_text() && !field.text()->empty(); }
 
-std::string_view text_of(const Field& field) {
-  return field.is_text() ? *field.text() : std::string_view();
-}
-
-prompt::FinishReason finish_named(std::string_view reason) {
+prompt::FinishReason finish_named(std::optional<std::string_view> reason) {
   const bool is_cut = reason == "length" || reason == "limit" || reason == "max_tokens";
   return is_cut ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
 }
@@ -43,7 +39,7 @@ EngineEvent read_text(const Field& root) {
   const Field choice = root["choices"].first();
   event.has_text = has_text(choice["text"]);
   if (choice["finish_reason"].exists()) {
-    event.finish = finish_named(text_of(choice["finish_reason"]));
+    event.finish = finish_named(choice["finish_reason"].if_text());
   }
   event.prompt_tokens = tokens(root["usage"]["prompt_tokens"]);
   event.completion_tokens = tokens(root["usage"]["completion_tokens"]);
@@ -56,7 +52,7 @@ EngineEvent read_native(const Field& root) {
   EngineEvent event;
   event.has_text = has_text(root["content"]);
   if (root["stop"].boolean().value_or(true)) {
-    event.finish = finish_named(text_of(root["stop_type"]));
+    event.finish = finish_named(root["stop_type"].if_text());
     event.prompt_tokens = tokens(root["tokens_evaluated"]);
     event.completion_tokens = tokens(root["tokens_predicted"]);
   }
@@ -65,7 +61,7 @@ EngineEvent read_native(const Field& root) {
 
 EngineEvent read_message_event(const Field& root) {
   EngineEvent event;
-  const std::string_view type = text_of(root["type"]);
+  const auto type = root["type"].if_text();
   event.has_text = type == "content_block_delta";
   if (type == "message_start") {
     const Field usage = root["message"]["usage"];
@@ -74,7 +70,7 @@ EngineEvent read_message_event(const Field& root) {
     event.prompt_tokens = fresh.value_or(0) + cached.value_or(0);
   }
   if (type == "message_delta") {
-    event.finish = finish_named(text_of(root["delta"]["stop_reason"]));
+    event.finish = finish_named(root["delta"]["stop_reason"].if_text());
     event.completion_tokens = tokens(root["usage"]["output_tokens"]);
   }
   return event;

@@ -161,15 +161,11 @@ namespace {
 
 constexpr std::size_t kToolsMax = 1000;
 
-bool says(const Field& field, std::string_view text) {
-  return field.is_text() && field.text() == text;
-}
-
 Field name_of(const Field& tool) { return tool.child("function").child("name"); }
 
 bool is_among(const Field& tool, const std::vector<Field>& wanted) {
   return std::any_of(wanted.begin(), wanted.end(), [&](const Field& one) {
-    return name_of(one).is_text() && says(name_of(tool), *name_of(one).text());
+    return name_of(one).is_text() && name_of(tool).if_text() == name_of(one).text();
   });
 }
 
@@ -178,9 +174,9 @@ bool is_among(const Field& tool, const std::vector<Field>& wanted) {
 std::vector<Field> demanded_tools(const Field& request) {
   const Field choice = request["tool_choice"];
   const Field allowed = choice.child("allowed_tools");
-  const bool is_any = says(choice, "required");
+  const bool is_any = choice.if_text() == "required";
   const bool is_named = name_of(choice).exists();
-  if (!is_any && !is_named && !says(allowed.child("mode"), "required")) { return {}; }
+  if (!is_any && !is_named && allowed.child("mode").if_text() != "required") { return {}; }
 
   std::vector<Field> tools = request["tools"].items(kToolsMax);
   if (!is_any) {

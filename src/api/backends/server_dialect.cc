@@ -25,10 +25,6 @@ using Rewrite = MemberEdit (*)(const Field& body);
 
 constexpr std::string_view kThinkingSwitch = "enable_thinking";
 
-bool is_word(const Field& field, std::string_view word) {
-  return field.is_text() && field.text() == word;
-}
-
 /// Returns the first of these members that exists, or else the last.
 Field first_given(const Field& body, std::initializer_list<std::string_view> names) {
   const auto* const found = std::find_if(
@@ -96,8 +92,8 @@ std::string_view level_of_thinking(const Field& body) {
   const Field given = effort_in(body);
   const Field effort =
       given.exists() ? given : body["chat_template_kwargs"].child("reasoning_effort");
-  if (is_word(effort, "minimal")) { return "low"; }
-  if (is_word(effort, "xhigh") || is_word(effort, "max")) { return "high"; }
+  if (effort.if_text() == "minimal") { return "low"; }
+  if (effort.if_text() == "xhigh" || effort.if_text() == "max") { return "high"; }
   if (effort.is_text()) { return *effort.text(); }
   if (budget < 0) { return ""; }
   if (budget <= kLowTokensMax) { return "low"; }
@@ -192,7 +188,7 @@ MemberEdit schema_as_format(const Field& body) {
 
 /// Turns the `response_format` `json_object` into the schema of any object.
 MemberEdit any_json_as_schema(const Field& body) {
-  if (!is_word(body["response_format"].child("type"), "json_object")) { return {}; }
+  if (body["response_format"].child("type").if_text() != "json_object") { return {}; }
   return MemberEdit().set("response_format", format_with_schema(R"({"type":"object"})"));
 }
 
@@ -211,9 +207,9 @@ MemberEdit narrow_tools(const Field& body) {
   const Field wanted = allowed.child("tools");
   if (!wanted.is_list() || !body["tools"].is_list()) { return {}; }
   MemberEdit edit;
-  edit.set("tools", tools_among(body, wanted.items(wanted.size())));
+  edit.set("tools", tools_among(body, wanted.entries()));
   return edit.set("tool_choice",
-                  is_word(allowed.child("mode"), "required") ? R"("required")" : R"("auto")");
+                  allowed.child("mode").if_text() == "required" ? R"("required")" : R"("auto")");
 }
 
 /// Turns a `tool_choice` that names a function into "required", and offers only that function.
@@ -227,7 +223,7 @@ MemberEdit named_choice_as_required(const Field& body) {
 /// of a call (forced_call.h).
 MemberEdit drop_unwanted_tools(const Field& body) {
   const bool has_schema = body["response_format"].child("json_schema").exists();
-  if (!is_word(body["tool_choice"], "none") || has_schema) { return {}; }
+  if (body["tool_choice"].if_text() != "none" || has_schema) { return {}; }
   return MemberEdit().remove("tools").remove("tool_choice");
 }
 
@@ -464,7 +460,7 @@ double thought_budget(double room, std::optional<double> given) {
 double thoughts_for_effort(const Field& body, ThinkingControl control, bool has_limit) {
   const std::string_view level = level_of_thinking(body);
   if (level == "none" && !control.switches) { return 128; }
-  if (level == "low") { return is_word(effort_in(body), "minimal") ? 128 : 512; }
+  if (level == "low") { return effort_in(body).if_text() == "minimal" ? 128 : 512; }
   if (level == "medium") { return 1536; }
   return level.empty() && !has_limit ? 3072 : UINT32_MAX;
 }

@@ -30,20 +30,16 @@ BatchError unreadable_line(std::string_view text, const JsonProblem& problem) {
   return {"invalid_json_line", say("batch_line_not_json", cause)};
 }
 
-bool has_text(const Field& field, std::string_view text) {
-  return field.is_text() && field.text() == text;
-}
-
 /// Checks the members around the body. `has_id` says whether its custom_id is valid.
 std::optional<BatchError> envelope_fault(const Field& line, bool has_id,
                                          std::string_view endpoint) {
   if (!has_id) {
     return BatchError{"invalid_custom_id", say("batch_id_needed", kCustomIdBytesMax), "custom_id"};
   }
-  if (!has_text(line["method"], "POST")) {
+  if (line["method"].if_text() != "POST") {
     return BatchError{"invalid_method", say("batch_method_wrong"), "method"};
   }
-  if (!has_text(line["url"], endpoint)) {
+  if (line["url"].if_text() != endpoint) {
     return BatchError{"mismatched_url", say("batch_url_wrong", endpoint), "url"};
   }
   if (!line["body"].is_object()) {
@@ -207,20 +203,14 @@ std::string body_of_result(const LineResponse& response) {
   return body;
 }
 
-void append_if_text(std::string& text, const Field& field) {
-  if (field.is_text()) { text += field.text().value_or(""); }
-}
-
 void append_call_line(std::string& text, const Field& call) {
   if (!call.child("name").is_text()) { return; }
   if (!text.empty()) { text += '\n'; }
-  append_if_text(text, call.child("name"));
+  text += call.child("name").if_text().value_or("");
   text += ' ';
-  append_if_text(text, call.child("arguments"));
-  append_if_text(text, call.child("input"));  // of a custom tool
+  text += call.child("arguments").if_text().value_or("");
+  text += call.child("input").if_text().value_or("");  // of a custom tool
 }
-
-std::vector<Field> entries_if_list(const Field& field) { return field.items(field.size()); }
 
 }  // namespace
 
@@ -249,15 +239,15 @@ std::string answer_text(std::string_view body) {
   JsonReader reader(body, kResultLimits);
   std::string text;
   const Field message = reader.root().child("choices").child("0").child("message");
-  append_if_text(text, message.child("content"));
-  for (const Field& call : entries_if_list(message.child("tool_calls"))) {
+  text += message.child("content").if_text().value_or("");
+  for (const Field& call : message.child("tool_calls").entries()) {
     append_call_line(text, call.child("function"));
   }
-  for (const Field& item : entries_if_list(reader.root().child("output"))) {
+  for (const Field& item : reader.root().child("output").entries()) {
     append_call_line(text, item);
     if (item.child("type").text() != "message") { continue; }
-    for (const Field& part : entries_if_list(item.child("content"))) {
-      append_if_text(text, part.child("text"));
+    for (const Field& part : item.child("content").entries()) {
+      text += part.child("text").if_text().value_or("");
     }
   }
   return text;

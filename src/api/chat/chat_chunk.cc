@@ -102,7 +102,7 @@ Result<Chunk> parse_chunk(std::string_view json) {
   JsonReader reader(json, {});
   const Field root = reader.root();
   Chunk chunk;
-  if (root["error"].exists() || (root["object"].is_text() && root["object"].text() == "error")) {
+  if (root["error"].exists() || root["object"].if_text() == "error") {
     chunk.error = read_error(root, 0);
     return chunk;
   }

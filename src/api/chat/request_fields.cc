@@ -131,8 +131,7 @@ void add_fields(const Field& body, const Names& names, std::string& members) {
 using Names = std::initializer_list<std::string_view>;
 
 bool wants_tools(const Field& body) {
-  const Field choice = body["tool_choice"];
-  return body["tools"].first().exists() && !(choice.is_text() && choice.text() == "none");
+  return body["tools"].first().exists() && body["tool_choice"].if_text() != "none";
 }
 
 /// Returns the message's tool calls, and for a tool's message the id of its call. Within the open
@@ -192,10 +191,9 @@ void refuse_token_numbers(const Field& bias) {
     for (const std::string_view key : bias.keys()) {
       if (key.find_first_not_of("0123456789") == std::string_view::npos) { bias.complain(kWhy); }
     }
-  } else if (bias.is_list()) {
-    for (const Field& entry : bias.items(bias.size())) {
-      if (entry.first().if_number()) { bias.complain(kWhy); }
-    }
+  }
+  for (const Field& entry : bias.entries()) {
+    if (entry.first().if_number()) { bias.complain(kWhy); }
   }
 }
 
@@ -296,7 +294,7 @@ void check_conversation(const Field& messages) {
   const std::vector<Field> items = messages.items(kMessagesMax);
   for (const Field& message : items) {
     // The role of a function's result in OpenAI's older form; the model's template decides on it.
-    const bool is_result = message["role"].is_text() && message["role"].text() == "function";
+    const bool is_result = message["role"].if_text() == "function";
     const auto role = is_result ? prompt::Role::Tool : read_role(message);
     (void)read_content(message, role.value_or(prompt::Role::User), Content::Any);
   }

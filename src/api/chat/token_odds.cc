@@ -47,10 +47,7 @@ std::vector<prompt::TokenOdds> read_odds(const Field& choice) {
   const Field tokens = choice.child("logprobs").child("content");
   if (!tokens.is_list()) { return odds; }
   const Field first = tokens.first();
-  const Field others = first.child("top_logprobs");
-  if (others.is_list()) {
-    for (const Field& other : others.items(others.size())) { add_odds(other, odds); }
-  }
+  for (const Field& other : first.child("top_logprobs").entries()) { add_odds(other, odds); }
   if (odds.empty()) { add_odds(first, odds); }
   std::ranges::stable_sort(odds, std::greater{}, &prompt::TokenOdds::probability);
   odds.resize(std::min(odds.size(), prompt::kOddsMax));

@@ -66,7 +66,7 @@ void json_depth(const Field& field, std::size_t max) {
 
 void grammar(const Field& field, std::size_t max_bytes) {
   size(field, max_bytes);
-  const std::string_view text = field.is_text() ? *field.text() : std::string_view();
+  const std::string_view text = field.if_text().value_or("");
   const GrammarSize size = grammar_size(text);
   if (text.starts_with("%llguidance")) {
     field.complain("must be GBNF: this engine does not support llguidance");
@@ -146,8 +146,7 @@ constexpr std::array kBounds{
 void check_at(const Field& from, std::string_view path, const Bound& bound) {
   if (path.empty()) { return bound.check(from, bound.max); }
   if (path.starts_with("[]")) {
-    if (!from.is_list()) { return; }
-    for (const Field& entry : from.items(from.size())) { check_at(entry, path.substr(2), bound); }
+    for (const Field& entry : from.entries()) { check_at(entry, path.substr(2), bound); }
     return;
   }
   if (path.starts_with('.')) { path.remove_prefix(1); }
@@ -348,9 +347,7 @@ class SchemaWalk {
     if (schema["$ref"].is_text()) { return ways_behind(schema["$ref"], depth); }
     std::uint64_t sum = 0;
     for (const std::string_view name : kUnions) {
-      const Field parts = schema[name];
-      if (!parts.is_list()) { continue; }
-      for (const Field& part : parts.items(parts.size())) { sum += ways(part, depth + 1); }
+      for (const Field& part : schema[name].entries()) { sum += ways(part, depth + 1); }
     }
     if (sum > kWaysMax) { refuse(schema, "contains too many nested unions"); }
     return std::max<std::uint64_t>(1, sum);

@@ -221,6 +221,12 @@ std::optional<double> Field::if_number() const {
   return exists() ? as_real(*value_) : std::nullopt;
 }
 
+std::optional<std::string_view> Field::if_text() const { return is_text() ? text() : std::nullopt; }
+
+std::vector<Field> Field::entries() const {
+  return is_list() ? items(size()) : std::vector<Field>();
+}
+
 Field Field::child(std::string_view name) const {
   if (!is_list()) { return is_object() ? (*this)[name] : Field(nullptr, path_, *problem_); }
   const auto index = as_number<std::size_t>(name);

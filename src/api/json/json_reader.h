@@ -35,6 +35,10 @@ class Field {
   [[nodiscard]] std::size_t size() const;
   /// Returns the number, or nothing for other types. Never reports a problem.
   [[nodiscard]] std::optional<double> if_number() const;
+  /// Returns the text, or nothing for other types. Never reports a problem.
+  [[nodiscard]] std::optional<std::string_view> if_text() const;
+  /// Returns a list's values, or none for other types. Never reports a problem.
+  [[nodiscard]] std::vector<Field> entries() const;
   /// Returns an object's member, or a list's entry by its index. Never reports a problem.
   [[nodiscard]] Field child(std::string_view name) const;
   /// Returns the member with this name; missing if this value is missing. A value that is not an

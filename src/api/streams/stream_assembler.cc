@@ -379,9 +379,7 @@ NativeOptions native_options_in(std::string_view body) {
   const std::vector<Field> chosen = root["response_fields"].items(kNativeLimits.values);
   options.probabilities = chosen.empty();
   for (const Field& name : chosen) {
-    if (name.is_text() && name.text() == "completion_probabilities") {
-      options.probabilities = true;
-    }
+    if (name.if_text() == "completion_probabilities") { options.probabilities = true; }
   }
   return options;
 }
