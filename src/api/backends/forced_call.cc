@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
@@ -73,12 +74,6 @@ void write_tool_call(JsonWriter& out, const std::string& id, const std::string& 
   out.member("arguments", arguments).end_object().end_object().end_array();
 }
 
-void write_others(JsonWriter& out, const Field& object, std::string_view but) {
-  for (const std::string_view key : object.keys()) {
-    if (key != but) { out.key(key).raw(object[key].json()); }
-  }
-}
-
 /// Writes the members of a choice except its delta.
 void write_choice(JsonWriter& out, const Field& choice, bool has_called) {
   for (const std::string_view key : choice.keys()) {
@@ -143,11 +138,11 @@ std::string ForcedCall::translate(std::string_view chunk) {
 
   JsonWriter out;
   out.begin_object();
-  write_others(out, root, "choices");
+  write_same_members(out, root, {"choices"});
   out.key("choices").begin_array().begin_object();
   write_choice(out, choice, call.is_complete);
   out.key("delta").begin_object();
-  write_others(out, choice["delta"], "content");
+  write_same_members(out, choice["delta"], {"content"});
   if (!arguments.empty()) {
     const std::string id =
         "call_" + std::string(root["id"].text().value_or("")) + "_" + std::to_string(index);

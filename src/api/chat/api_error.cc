@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "api/backends/engine_event.h"
+#include "api/chat/chat_translation.h"
 #include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
@@ -144,13 +145,10 @@ std::string to_json(const ApiError& error) {
 std::optional<std::string> with_code(std::string_view body, std::string_view code) {
   JsonReader reader(body, {});
   const Field error = reader.root()["error"];
-  const std::vector<std::string_view> keys = error.keys();
-  if (reader.problem() || keys.empty()) { return std::nullopt; }
+  if (reader.problem() || error.keys().empty()) { return std::nullopt; }
   JsonWriter out;
   out.begin_object().key("error").begin_object().member("code", code);
-  for (const std::string_view key : keys) {
-    if (key != "code") { out.key(key).raw(error[key].json()); }
-  }
+  write_same_members(out, error, {"code"});
   out.end_object().end_object();
   return out.take();
 }

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "api/backends/engine_event.h"
+#include "api/chat/chat_translation.h"
 #include "api/chat/run_report.h"
 #include "api/chat/token_odds.h"
 #include "api/chat/truncation.h"
+#include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
@@ -192,11 +194,7 @@ void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
     }
     out.end_array();
   }
-  if (!proposal.read_with.empty()) {
-    out.key("read_with").begin_array();
-    for (const std::string& name : proposal.read_with) { out.value(name); }
-    out.end_array();
-  }
+  if (!proposal.read_with.empty()) { MemberWriter{out}("read_with", proposal.read_with); }
   out.end_object().end_object();
 }
 
@@ -240,9 +238,7 @@ std::optional<std::string> engine_chunk(const CompletionHead& head, std::string_
   JsonWriter out;
   begin_chunk(out, head);
   out.key("choices").begin_array().begin_object().member("index", index);
-  for (const std::string_view key : choice.keys()) {
-    if (key != "index") { out.key(key).raw(choice[key].json()); }
-  }
+  write_same_members(out, choice, {"index"});
   out.end_object().end_array();
   return finished(out);
 }

@@ -6,6 +6,7 @@
 #include "api/backends/server_dialect.h"
 #include "api/chat/request_fields.h"
 #include "api/guards/request_bounds.h"
+#include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "node/wire/abilities.h"
@@ -128,18 +129,12 @@ void write_messages(JsonWriter& out, const prompt::Conversation& conversation,
   out.end_array();
 }
 
-void write_texts(JsonWriter& out, std::string_view name, const std::vector<std::string>& texts) {
-  out.key(name).begin_array();
-  for (const std::string& text : texts) { out.value(text); }
-  out.end_array();
-}
-
 void write_sampling(JsonWriter& out, const prompt::Sampling& sampling) {
   if (sampling.max_tokens) { out.member("max_tokens", *sampling.max_tokens); }
   if (sampling.temperature) { out.member("temperature", *sampling.temperature); }
   if (sampling.top_p) { out.member("top_p", *sampling.top_p); }
   if (sampling.seed) { out.member("seed", *sampling.seed); }
-  if (!sampling.stop.empty()) { write_texts(out, "stop", sampling.stop); }
+  if (!sampling.stop.empty()) { MemberWriter{out}("stop", sampling.stop); }
   out.raw_members(sampling.sampler_fields).raw_members(sampling.template_fields);
 }
 
@@ -170,7 +165,7 @@ std::string proposal_body(const wire::Propose& propose) {
   const bool needs_ability = wire::needed_for(propose.sampling, propose.form).any();
   if (has_proposals || needs_ability) {
     out.key("murmur").begin_object();
-    if (has_proposals) { write_texts(out, "proposals", *propose.prompt.proposals); }
+    if (has_proposals) { MemberWriter{out}("proposals", *propose.prompt.proposals); }
     if (needs_ability) { out.member(wire::kAbilityProbe, false); }
     out.end_object();
   }

@@ -1,5 +1,6 @@
 #include "api/streams/answer_assembler.h"
 
+#include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "api/streams/stream_assembler.h"
@@ -37,9 +38,7 @@ class ResponseAssembler final : public AnswerAssembler {
   static std::string completed(const Field& response) {
     JsonWriter out;
     out.begin_object().key("completed_at").raw(response["created_at"].json());
-    for (const std::string_view key : response.keys()) {
-      if (key != "completed_at") { out.key(key).raw(response[key].json()); }
-    }
+    write_same_members(out, response, {"completed_at"});
     out.end_object();
     return out.take();
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "api/json/json_members.h"
 #include "api/json/json_writer.h"
 #include "base/text.h"
 #include "base/text_decoder.h"
@@ -125,11 +126,7 @@ std::string task_json(const Task& task) {
   out.member("format", kFormatNames.at(static_cast<std::size_t>(task.format)));
   if (!task.column.empty()) { out.member("column", task.column); }
   if (!task.system.empty()) { out.member("system", task.system); }
-  if (!task.labels.empty()) {
-    out.key("labels").begin_array();
-    for (const std::string& label : task.labels) { out.value(label); }
-    out.end_array();
-  }
+  if (!task.labels.empty()) { openai::MemberWriter{out}("labels", task.labels); }
   if (!task.schema.empty()) { out.key("schema").raw(task.schema); }
   if (!task.model.empty()) { out.member("model", task.model); }
   if (!task.encoding.empty()) { out.member("encoding", task.encoding); }
