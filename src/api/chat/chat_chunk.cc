@@ -129,20 +129,22 @@ std::string_view name_of(prompt::FinishReason finish) {
   return finish == prompt::FinishReason::Length ? "length" : "stop";
 }
 
-void begin(JsonWriter& out, const CompletionHead& head, std::string_view object) {
+JsonWriter begin(const CompletionHead& head, std::string_view object) {
+  JsonWriter out;
   out.begin_object();
   out.member("id", head.id).member("object", object);
   out.member("created", head.created_s).member("model", head.model);
+  return out;
 }
 
-void begin_chunk(JsonWriter& out, const CompletionHead& head) {
-  begin(out, head, "chat.completion.chunk");
-}
+JsonWriter begin_chunk(const CompletionHead& head) { return begin(head, "chat.completion.chunk"); }
 
 /// Writes `choices` up to the open delta of its only choice.
-void begin_delta(JsonWriter& out) {
+JsonWriter begin_delta(const CompletionHead& head) {
+  JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().begin_object();
   out.member("index", std::uint64_t{0}).key("delta").begin_object();
+  return out;
 }
 
 void end_delta(JsonWriter& out, std::optional<prompt::FinishReason> finish) {
@@ -210,18 +212,14 @@ void write_prefill(JsonWriter& out, const std::optional<prompt::Prefill>& prefil
 }  // namespace
 
 std::string role_chunk(const CompletionHead& head) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   out.member("role", "assistant").member("content", "");
   end_delta(out, std::nullopt);
   return finished(out);
 }
 
 std::string delta_chunk(const CompletionHead& head, const prompt::Delta& delta) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   if (!delta.reasoning.empty()) { out.member("reasoning_content", delta.reasoning); }
   if (!delta.text.empty()) { out.member("content", delta.text); }
   end_delta(out, std::nullopt);
@@ -235,8 +233,7 @@ std::optional<std::string> engine_chunk(const CompletionHead& head, std::string_
   JsonReader reader(event, kEventLimits);
   const Field choice = reader.root()["choices"].first();
   if (!choice.exists() || reader.root()["prompt_progress"].exists()) { return std::nullopt; }
-  JsonWriter out;
-  begin_chunk(out, head);
+  JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().begin_object().member("index", index);
   write_same_members(out, choice, {"index"});
   out.end_object().end_array();
@@ -262,17 +259,14 @@ std::optional<std::string> chunk_of_completion(std::string_view completion) {
 }
 
 std::string trace_chunk(const CompletionHead& head, const moa::RunTrace& trace) {
-  JsonWriter out;
-  begin_chunk(out, head);
+  JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().end_array();
   write_trace(out, &trace);
   return finished(out);
 }
 
 std::string proposal_chunk(const CompletionHead& head, const moa::ProposalPiece& piece) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   end_delta(out, std::nullopt);
   out.key("murmur").begin_object().key("proposal").begin_object();
   out.member("layer", piece.layer).member("seat", piece.seat);
@@ -282,9 +276,7 @@ std::string proposal_chunk(const CompletionHead& head, const moa::ProposalPiece&
 }
 
 std::string progress_chunk(const CompletionHead& head, const moa::Progress& progress) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   end_delta(out, std::nullopt);
   out.key("murmur").begin_object().key("progress").begin_object();
   out.member("layer", progress.layer).member("seat", progress.seat);
@@ -298,18 +290,14 @@ std::string progress_chunk(const CompletionHead& head, const moa::Progress& prog
 
 std::string finish_chunk(const CompletionHead& head, prompt::FinishReason finish,
                          const moa::RunTrace* trace) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   end_delta(out, finish);
   write_trace(out, trace);
   return finished(out);
 }
 
 std::string report_chunk(const CompletionHead& head, const prompt::GenerationEnd& end) {
-  JsonWriter out;
-  begin_chunk(out, head);
-  begin_delta(out);
+  JsonWriter out = begin_delta(head);
   end_delta(out, end.finish);
   write_usage(out, end.usage);
   write_report(out, end);
@@ -317,8 +305,7 @@ std::string report_chunk(const CompletionHead& head, const prompt::GenerationEnd
 }
 
 std::string usage_chunk(const CompletionHead& head, const prompt::Usage& usage) {
-  JsonWriter out;
-  begin_chunk(out, head);
+  JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().end_array();
   write_usage(out, usage);
   return finished(out);
@@ -326,8 +313,7 @@ std::string usage_chunk(const CompletionHead& head, const prompt::Usage& usage) 
 
 std::string completion_json(const CompletionHead& head, const Completion& completion,
                             const moa::RunTrace* trace) {
-  JsonWriter out;
-  begin(out, head, "chat.completion");
+  JsonWriter out = begin(head, "chat.completion");
   out.key("choices").begin_array().begin_object();
   out.member("index", std::uint64_t{0}).key("message").begin_object();
   out.member("role", "assistant").member("content", completion.text);
