@@ -28,28 +28,15 @@ std::optional<UnusedOption> unless_taken(std::string_view field, Takes takes,
   return std::nullopt;
 }
 
-/// Returns the first option for the shape of layers, which a plan with samples does not have.
-std::optional<UnusedOption> option_for_layers(const RunOptions& options, std::string_view plan) {
-  const std::string with_plan = " with the plan " + std::string(plan);
+/// Checks the options for layers against a plan that has one layer and chooses its members itself.
+/// `no_layers` and `no_choice` finish the two sentences that say so.
+std::optional<UnusedOption> option_for_layers(const RunOptions& options, std::string_view plan,
+                                              const char* no_layers, const char* no_choice) {
+  const std::string with_plan = " with the plan " + std::string(plan) + ", which ";
   if (options.layers.value_or(0) > 1) {
-    return UnusedOption{"layers", "must be 0 or 1" + with_plan + ", which has one layer"};
+    return UnusedOption{"layers", "must be 0 or 1" + with_plan + no_layers};
   }
-  const std::string why = "has no effect" + with_plan +
-                          ", which asks every member with the best model; leave it out, and set "
-                          "the number of samples instead";
-  if (options.fan_out) { return UnusedOption{"fan_out", why}; }
-  if (options.choice) { return UnusedOption{"choice", why}; }
-  return std::nullopt;
-}
-
-/// Returns the first option that a way of reading documents does not have.
-std::optional<UnusedOption> option_for_reading(const RunOptions& options, std::string_view plan) {
-  const std::string with_plan = " with the plan " + std::string(plan);
-  if (options.layers.value_or(0) > 1) {
-    return UnusedOption{"layers", "must be 0 or 1" + with_plan + ", which reads documents"};
-  }
-  const std::string why = "has no effect" + with_plan +
-                          ", which gives parts to every member that can read them; leave it out";
+  const std::string why = "has no effect" + with_plan + no_choice;
   if (options.fan_out) { return UnusedOption{"fan_out", why}; }
   if (options.choice) { return UnusedOption{"choice", why}; }
   return std::nullopt;
@@ -105,9 +92,14 @@ std::optional<UnusedOption> unused_option(const moa::Plan& plan, const RunOption
     }
   }
   if (auto unused = unless_supervised(options, plan.strategy.name)) { return unused; }
-  if (plan.strategy.reads_documents) { return option_for_reading(options, plan.strategy.name); }
+  if (plan.strategy.reads_documents) {
+    return option_for_layers(options, plan.strategy.name, "reads documents",
+                             "gives parts to every member that can read them; leave it out");
+  }
   if (!plan.strategy.takes_samples) { return std::nullopt; }
-  return option_for_layers(options, plan.strategy.name);
+  return option_for_layers(
+      options, plan.strategy.name, "has one layer",
+      "asks every member with the best model; leave it out, and set the number of samples instead");
 }
 
 std::optional<UnusedOption> unused_by_local(const RunOptions& options) {

@@ -216,27 +216,15 @@ prompt::ProposalsPtr read_proposals(const Field& proposals) {
   return std::make_shared<const prompt::Proposals>(std::move(texts));
 }
 
-std::optional<moa::PeerChoice> read_choice(const Field& choice) {
-  const auto name = choice.text();
+/// Reads the name of one of an enumeration's values; `rule` is the complaint about other texts.
+template <class Value>
+std::optional<Value> read_named(const Field& field,
+                                std::optional<Value> (*value_from)(std::string_view),
+                                std::string_view rule) {
+  const auto name = field.text();
   if (!name) { return std::nullopt; }
-  const auto known = moa::peer_choice_from(*name);
-  if (!known) { choice.complain("must be uniform, capacity or distinct"); }
-  return known;
-}
-
-std::optional<moa::Aggregator> read_aggregator(const Field& aggregator) {
-  const auto name = aggregator.text();
-  if (!name) { return std::nullopt; }
-  const auto known = moa::aggregator_from(*name);
-  if (!known) { aggregator.complain("must be own or strongest"); }
-  return known;
-}
-
-std::optional<moa::Wanted> read_kind(const Field& kind) {
-  const auto name = kind.text();
-  if (!name) { return std::nullopt; }
-  const auto known = moa::wanted_from(*name);
-  if (!known) { kind.complain("must be number, fact, choice or open"); }
+  const auto known = value_from(*name);
+  if (!known) { field.complain(rule); }
   return known;
 }
 
@@ -352,12 +340,15 @@ RunOptions read_run_options(const Field& murmur) {
   if (const auto fan_out = murmur["fan_out"].whole_number(0, kFanOutMax)) {
     options.fan_out = static_cast<std::uint32_t>(*fan_out);
   }
-  options.choice = read_choice(murmur["choice"]);
+  options.choice =
+      read_named(murmur["choice"], moa::peer_choice_from, "must be uniform, capacity or distinct");
   if (const auto samples = murmur["samples"].whole_number(1, moa::kSamplesMax)) {
     options.samples = static_cast<std::uint32_t>(*samples);
   }
-  options.aggregator = read_aggregator(murmur["aggregator"]);
-  options.kind = read_kind(murmur["kind"]);
+  options.aggregator =
+      read_named(murmur["aggregator"], moa::aggregator_from, "must be own or strongest");
+  options.kind =
+      read_named(murmur["kind"], moa::wanted_from, "must be number, fact, choice or open");
   options.read_ahead = murmur["read_ahead"].boolean();
   if (const auto deadline = murmur["deadline_ms"].whole_number(1, wire::kTimeLeftMax / 1ms)) {
     options.deadline = std::chrono::milliseconds(*deadline);
