@@ -10,6 +10,7 @@
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
 #include "api/json/sentence_json.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::openai {
@@ -145,13 +146,6 @@ constexpr std::string_view kSourcesTitle = "Sources:";
 constexpr std::string_view kClosestTitle = "Closest passages:";
 constexpr std::string_view kNotePrefix = "Note: ";
 
-/// Removes the first line from a text, and returns it.
-std::string_view take_line(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(text.size(), line.size() + 1));
-  return line;
-}
-
 bool is_coverage(std::string_view line) {
   for (const std::string_view words : {"Read ", " of "}) {
     if (!line.starts_with(words)) { return false; }
@@ -164,12 +158,12 @@ bool is_coverage(std::string_view line) {
 }
 
 bool is_sources_text(std::string_view text) {
-  std::string_view line = take_line(text);
+  std::string_view line = take_before(text, "\n");
   if (line == kSourcesTitle || line == kClosestTitle) {
-    do { line = take_line(text); } while (line.starts_with('['));
+    do { line = take_before(text, "\n"); } while (line.starts_with('['));
   }
   if (!is_coverage(line)) { return false; }
-  while (text.starts_with(kNotePrefix)) { take_line(text); }
+  while (text.starts_with(kNotePrefix)) { take_before(text, "\n"); }
   return text.empty();
 }
 

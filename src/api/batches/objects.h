@@ -96,7 +96,7 @@ struct NullableWriter {
   JsonWriter& out;
 
   void text(std::string_view name, std::string_view text) const {
-    text.empty() ? out.key(name).null() : out.member(name, text);
+    out.key(name).value_or_null(text);
   }
   void json(std::string_view name, std::string_view json) const {
     out.key(name).raw(json.empty() ? "null" : json);

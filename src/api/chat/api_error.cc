@@ -80,15 +80,6 @@ Duration parse_retry_after(std::string_view text) {
   return std::chrono::seconds(std::min(number_or(text, kSecondsMax), kSecondsMax));
 }
 
-void write_or_null(JsonWriter& out, std::string_view name, std::string_view text) {
-  out.key(name);
-  if (text.empty()) {
-    out.null();
-  } else {
-    out.value(text);
-  }
-}
-
 /// From Anthropic's documentation, "Errors".
 std::string_view messages_type(unsigned status) {
   switch (status) {
@@ -136,8 +127,8 @@ std::string to_json(const ApiError& error) {
   out.begin_object().key("error").begin_object();
   MemberWriter{out}("message", error.message);
   out.member("type", error.type);
-  write_or_null(out, "param", error.param);
-  write_or_null(out, "code", error.code);
+  out.key("param").value_or_null(error.param);
+  out.key("code").value_or_null(error.code);
   out.end_object().end_object();
   return out.take();
 }

@@ -148,12 +148,7 @@ JsonWriter begin_delta(const CompletionHead& head) {
 }
 
 void end_delta(JsonWriter& out, std::optional<prompt::FinishReason> finish) {
-  out.end_object().key("finish_reason");
-  if (finish) {
-    out.value(name_of(*finish));
-  } else {
-    out.null();
-  }
+  out.end_object().key("finish_reason").value_or_null(finish ? name_of(*finish) : "");
   out.end_object().end_array();
 }
 

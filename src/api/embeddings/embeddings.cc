@@ -1,9 +1,9 @@
 #include "api/embeddings/embeddings.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstdint>
-#include <cstring>
 #include <string>
 #include <vector>
 
@@ -24,9 +24,7 @@ std::vector<double> from_bytes(std::string_view bytes) {
     for (std::size_t i = 0; i < 4; ++i) {
       bits |= std::uint32_t{static_cast<unsigned char>(bytes[at + i])} << (8 * i);
     }
-    float value = 0;
-    std::memcpy(&value, &bits, sizeof(value));
-    values.push_back(value);
+    values.push_back(std::bit_cast<float>(bits));
   }
   return values;
 }
@@ -35,8 +33,7 @@ std::string to_bytes(const std::vector<float>& vector) {
   std::string bytes;
   bytes.reserve(vector.size() * 4);
   for (const float value : vector) {
-    std::uint32_t bits = 0;
-    std::memcpy(&bits, &value, sizeof(bits));
+    const auto bits = std::bit_cast<std::uint32_t>(value);
     for (int shift = 0; shift < 32; shift += 8) { bytes += static_cast<char>(bits >> shift); }
   }
   return bytes;

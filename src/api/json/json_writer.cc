@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/result.h"
 #include "base/text.h"
@@ -21,7 +22,6 @@ bool needs_escape(char byte) {
 }
 
 void append_escape(std::string& out, char byte) {
-  constexpr std::string_view kHex = "0123456789abcdef";
   switch (byte) {
     case '"': out += "\\\""; return;
     case '\\': out += "\\\\"; return;
@@ -30,10 +30,7 @@ void append_escape(std::string& out, char byte) {
     case '\t': out += "\\t"; return;
     default: break;
   }
-  const auto code = static_cast<unsigned char>(byte);
-  out += "\\u00";
-  out += kHex[code >> 4U];
-  out += kHex[code & 0xfU];
+  out += "\\u00" + to_hex({&byte, 1});
 }
 
 void append_string(std::string& out, std::string_view text) {

@@ -7,6 +7,7 @@
 
 #include "api/chat/api_error.h"
 #include "api/chat/chat_translation.h"
+#include "base/big_endian.h"
 
 // Ollama's documentation, "Generate a chat completion" and "Generate a completion".
 
@@ -244,7 +245,7 @@ std::optional<std::string> text_in_numbers(const std::vector<Field>& numbers) {
   std::string text;
   for (std::size_t i = 1; i < numbers.size(); ++i) {
     const std::uint64_t number = numbers[i].whole_number(0, kContextNumberMax).value_or(0);
-    for (const unsigned shift : {16U, 8U, 0U}) { text += static_cast<char>(number >> shift); }
+    append_big_endian(number, kBytesPerNumber, text);
   }
   return text;
 }
@@ -276,11 +277,7 @@ std::string to_json(const OllamaContext& context) {
   JsonWriter numbers;
   numbers.begin_array().value(kContextMark);
   for (std::size_t at = 0; at < text.size(); at += kBytesPerNumber) {
-    std::uint64_t number = 0;
-    for (const char byte : std::string_view(text).substr(at, kBytesPerNumber)) {
-      number = number << 8U | static_cast<unsigned char>(byte);
-    }
-    numbers.value(number);
+    numbers.value(from_big_endian(std::string_view(text).substr(at, kBytesPerNumber)));
   }
   return numbers.end_array().take();
 }

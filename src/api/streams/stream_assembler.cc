@@ -103,8 +103,7 @@ void write_choice(JsonWriter& out, std::uint64_t index, const Choice& choice) {
   out.begin_object().member("index", index).key("message").begin_object();
   out.member("role", choice.role).member("content", choice.content);
   if (!choice.reasoning.empty()) { out.member("reasoning_content", choice.reasoning); }
-  out.key("refusal").raw(choice.refusal.empty() ? "null"
-                                                : JsonWriter().value(choice.refusal).take());
+  out.key("refusal").value_or_null(choice.refusal);
   if (!choice.tool_calls.empty()) { write_tool_calls(out, choice); }
   out.end_object();
   out.key("logprobs");
@@ -114,12 +113,7 @@ void write_choice(JsonWriter& out, std::uint64_t index, const Choice& choice) {
     out.begin_object().key("content").begin_array().raw(choice.logprobs).end_array();
     out.key("refusal").null().end_object();
   }
-  out.key("finish_reason");
-  if (choice.finish.empty()) {
-    out.null();
-  } else {
-    out.value(choice.finish);
-  }
+  out.key("finish_reason").value_or_null(choice.finish);
   out.end_object();
 }
 
@@ -394,9 +388,9 @@ void append_entries(const Field& list, std::string& entries) {
 
 struct Answer {
   std::string content;
-  std::string tokens;                                      // entries of a list, as JSON
-  std::string probabilities;                               // the same
-  std::vector<std::pair<std::string, std::string>> final;  // members of the last event, as JSON
+  std::string tokens;         // entries of a list, as JSON
+  std::string probabilities;  // the same
+  Members final;              // members of the last event, as JSON
 
   [[nodiscard]] std::size_t bytes() const {
     return content.size() + tokens.size() + probabilities.size();
@@ -544,12 +538,7 @@ class TextAssembler final : public AnswerAssembler {
     TextChoice& choice = choices_[piece["index"].whole_number(0, kTextsMax).value_or(0)];
     const std::size_t before = choice.text.size() + choice.logprobs.size();
     choice.text += piece["text"].text().value_or("");
-    const Field content = piece["logprobs"]["content"];
-    if (content.first().exists()) {
-      const std::string entries = content.json();
-      if (!choice.logprobs.empty()) { choice.logprobs += ','; }
-      choice.logprobs.append(entries, 1, entries.size() - 2);  // without the brackets
-    }
+    append_entries(piece["logprobs"]["content"], choice.logprobs);
     bytes_ += choice.text.size() + choice.logprobs.size() - before;
     if (piece["finish_reason"].exists()) {
       choice.last = members_of(piece);
