@@ -29,13 +29,6 @@ Response view_response(const Result<T>& result) {
   return result ? Response{.body = to_json(*result)} : refused_by_node(result.error());
 }
 
-template <class T>
-std::function<void(Result<T>)> view_into(const std::shared_ptr<Outbox>& out) {
-  return [weak = std::weak_ptr(out)](const Result<T>& result) {
-    if (const auto waiting = weak.lock()) { waiting->end(view_response(result)); }
-  };
-}
-
 /// Returns an engine's reply to a query. llama-server's errors have one form on all its routes, but
 /// Anthropic's clients expect their own. The engine's further members, such as `code`, stay.
 Response query_response(const openai::EngineReply& said, openai::ApiFormat api_format) {
@@ -70,12 +63,6 @@ Response response_to(const Result<void>& result) {
   return result ? Response{.body = "{}"} : refused_by_node(result.error());
 }
 
-std::function<void(Result<void>)> answer_into(const std::shared_ptr<Outbox>& out) {
-  return [weak = std::weak_ptr(out)](const Result<void>& result) {
-    if (const auto waiting = weak.lock()) { waiting->end(response_to(result)); }
-  };
-}
-
 bool is_operation(Endpoint endpoint) {
   switch (endpoint) {
     case Endpoint::Leave:
@@ -106,20 +93,21 @@ void start_operation(Endpoint endpoint, Request request, ClusterService& cluster
                      const std::shared_ptr<Outbox>& out) {
   MURMUR_ASSERT(is_operation(endpoint));
   if (endpoint == Endpoint::Leave) {
-    return cluster.leave([weak = std::weak_ptr(out)](const Result<void>& left) {
-      const auto waiting = weak.lock();
-      if (waiting) {
-        waiting->end(left ? Response{.body = R"({"left":true})"} : response_to(left));
-      }
-    });
+    return cluster.leave(answer_into(out, [](const Result<void>& left) {
+      return left ? Response{.body = R"({"left":true})"} : response_to(left);
+    }));
   }
-  if (endpoint == Endpoint::Keys) { return cluster.list_keys(view_into<KeyListing>(out)); }
-  if (endpoint == Endpoint::RotateKey) { return cluster.rotate_key(view_into<KeyRotation>(out)); }
+  if (endpoint == Endpoint::Keys) {
+    return cluster.list_keys(answer_into(out, view_response<KeyListing>));
+  }
+  if (endpoint == Endpoint::RotateKey) {
+    return cluster.rotate_key(answer_into(out, view_response<KeyRotation>));
+  }
   if (endpoint == Endpoint::Rename) { return start_renaming(request, cluster, out); }
   const bool admits = endpoint == Endpoint::Admit;
   const auto value = only_field(request.body, admits ? "digits" : "member");
   if (!value) { return out->end(error_response(value.error())); }
-  if (!admits) { return cluster.remove_member(*value, view_into<Removal>(out)); }
+  if (!admits) { return cluster.remove_member(*value, answer_into(out, view_response<Removal>)); }
   const Result<std::string> admitted = cluster.admit(*value);
   if (!admitted) { return out->end(refused_by_node(admitted.error())); }
   openai::JsonWriter json;
@@ -158,16 +146,12 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
   }
   const bool is_get = request.method != "POST";
   auto body = is_get ? nullptr : std::make_shared<const std::string>(std::move(request.body));
-  target->query(std::move(request.path), std::move(body),
-                [weak = std::weak_ptr(out), api_format](const auto& reply) {
-                  const auto waiting = weak.lock();
-                  if (!waiting) { return; }
-                  if (const auto* failure = std::get_if<Failure>(&reply)) {
-                    waiting->end(failure_response(*failure, api_format));
-                    return;
-                  }
-                  waiting->end(query_response(std::get<openai::EngineReply>(reply), api_format));
-                });
+  const auto to_response = [api_format](const std::variant<openai::EngineReply, Failure>& reply) {
+    const auto* const failure = std::get_if<Failure>(&reply);
+    return failure != nullptr ? failure_response(*failure, api_format)
+                              : query_response(std::get<openai::EngineReply>(reply), api_format);
+  };
+  target->query(std::move(request.path), std::move(body), answer_into(out, to_response));
 }
 
 Response operation_timeout() {
@@ -344,7 +328,7 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
     openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
     const auto tokens = reader.root()["tokens"].whole_number(1, 1U << 20U);
     if (!tokens) { return out->end(wrong_field(reader, "tokens", "tokens is missing")); }
-    return device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out));
+    return device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out, response_to));
   }
   if (endpoint == Endpoint::Setup) { return out->end(setup_response(request, device)); }
   if (endpoint == Endpoint::CloseToPhones) {
@@ -366,15 +350,13 @@ void start_device_operation(Endpoint endpoint, const Request& request, DeviceSer
     const ArrangeRequest wish{query_value(request.query, "language"),
                               query_value(request.query, "first") == "true",
                               is_post && !cancels ? *name : "", cancels};
-    return device.arrange(wish, [weak = std::weak_ptr(out)](const Result<std::string>& json) {
-      if (const auto box = weak.lock()) {
-        box->end(json ? Response{.body = *json} : response_to(json.error()));
-      }
-    });
+    return device.arrange(wish, answer_into(out, [](const Result<std::string>& json) {
+                            return json ? Response{.body = *json} : response_to(json.error());
+                          }));
   }
   if (!name) { return out->end(error_response(name.error())); }
   if (endpoint == Endpoint::PullModel) { return out->end(response_to(device.pull_model(*name))); }
-  device.use_model(*name, answer_into(out));
+  device.use_model(*name, answer_into(out, response_to));
 }
 
 std::string to_json(const ModelsView& view) {

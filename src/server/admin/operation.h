@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,8 +27,6 @@ namespace murmur::http {
                                                                std::string_view name);
 /// Returns an empty object, or the node's reason as a 409.
 [[nodiscard]] Response response_to(const Result<void>& result);
-/// Returns a function that puts this response into the outbox, if that still exists.
-[[nodiscard]] std::function<void(Result<void>)> answer_into(const std::shared_ptr<Outbox>& out);
 
 /// Returns why the operation is refused, beyond the gate's reasons: it comes from another machine
 /// (403), or changes something without declaring a JSON body, for which browsers send a preflight

@@ -46,11 +46,10 @@ void start_renaming(const Request& request, ClusterService& cluster,
                     const std::shared_ptr<Outbox>& out) {
   const auto wish = renaming_in(request.body);
   if (!wish) { return out->end(error_response(wish.error())); }
-  cluster.rename(*wish, [weak = std::weak_ptr(out)](const Result<Renaming, RenameRefusal>& done) {
-    if (const auto waiting = weak.lock()) {
-      waiting->end(done ? Response{.body = to_json(*done)} : response_to_refusal(done.error()));
-    }
-  });
+  const auto to_response = [](const Result<Renaming, RenameRefusal>& done) {
+    return done ? Response{.body = to_json(*done)} : response_to_refusal(done.error());
+  };
+  cluster.rename(*wish, answer_into(out, to_response));
 }
 
 bool is_new_name(const Request& request) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -66,11 +67,7 @@ void start_verdict(const Request& request, NodeService& service,
   const auto verdict = read_verdict(request.body);
   if (!verdict) { return out->end(error_response(verdict.error())); }
   service.judge(verdict->run, verdict->is_right,
-                [weak = std::weak_ptr(out), given = *verdict](const std::optional<Failure>& end) {
-                  if (const auto waiting = weak.lock()) {
-                    waiting->end(verdict_response(given, end));
-                  }
-                });
+                answer_into(out, std::bind_front(verdict_response, *verdict)));
 }
 
 }  // namespace murmur::http

@@ -4,6 +4,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -79,5 +80,13 @@ class Outbox {
   bool woken_ = false;      // wake() was called and wait() has not seen it
   bool suspended_ = false;  // the writer is inside wait()
 };
+
+/// Returns a callback that ends the outbox, if that still exists, with the response that
+/// `to_response` makes of the callback's argument.
+[[nodiscard]] auto answer_into(const std::shared_ptr<Outbox>& out, auto to_response) {
+  return [weak = std::weak_ptr(out), to_response](const auto& result) {
+    if (const auto waiting = weak.lock()) { waiting->end(to_response(result)); }
+  };
+}
 
 }  // namespace murmur::http
