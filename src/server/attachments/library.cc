@@ -8,6 +8,7 @@
 
 #include "answers/language/vectors.h"
 #include "api/json/json_members.h"
+#include "api/ollama/ollama.h"
 #include "base/text.h"
 #include "server/attachments/file_loader.h"
 #include "server/chat/engine_routes.h"
@@ -215,13 +216,8 @@ asio::awaitable<Result<document::DocumentPtr>> read_for_library(DocumentService:
 }
 
 std::string day_of(std::int64_t unix_seconds) {
-  const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(
-      std::chrono::sys_seconds(std::chrono::seconds(unix_seconds))));
-  const auto two_digits = [](unsigned number) {
-    return std::to_string(100 + number).replace(0, 1, "-");
-  };
-  return std::to_string(int{day.year()}) + two_digits(unsigned{day.month()}) +
-         two_digits(unsigned{day.day()});
+  const std::string time = openai::ollama_time(unix_seconds);
+  return time.substr(0, time.find('T'));
 }
 
 }  // namespace

@@ -81,8 +81,7 @@ constexpr std::array kRefused{
 
 template <class Table>
 auto find(const Table& table, std::string_view path) {
-  const auto* const found = std::find_if(table.begin(), table.end(),
-                                         [&](const auto& known) { return known.path == path; });
+  const auto* const found = std::ranges::find(table, path, &Table::value_type::path);
   return found == table.end() ? nullptr : found;
 }
 

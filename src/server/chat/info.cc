@@ -6,6 +6,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
 #include <cstdio>
 #include <optional>
 #include <string_view>
@@ -50,12 +51,6 @@ bool ends_with_a_model(const Sentence& reason) {
   if (code == "about") { return ends_with_a_model(std::get<Sentence>(coded->values.front())); }
   return code == "still_pulling" || code == "arrange_measuring" || code == "other_model_loading" ||
          code == "split_loading";
-}
-
-json::array to_array(const std::vector<std::string>& names) {
-  json::array array;
-  for (const std::string& name : names) { array.emplace_back(name); }
-  return array;
 }
 
 /// Returns a model's abilities in Ollama's words.
@@ -109,7 +104,7 @@ json::object model_object(const std::string& name, const NodeService::Status& st
     devices.push_back(json::object{{"name", it.member}, {"loaded", it.is_loaded}});
   }
   model["murmur"] = json::object{{"bytes", facts.bytes},
-                                 {"capabilities", to_array(abilities_of(facts))},
+                                 {"capabilities", json::value_from(abilities_of(facts))},
                                  {"devices", std::move(devices)}};
   return model;
 }
@@ -173,8 +168,7 @@ Response model_response(const NodeService::Status& status, std::int64_t created_
                         std::string_view path) {
   const std::string name = listed_name(percent_decoded(path.substr(kModelPrefix.size())),
                                        openai::ApiFormat::Chat, status);
-  const std::vector<std::string> names = model_names(status);
-  if (std::find(names.begin(), names.end(), name) == names.end()) {
+  if (std::ranges::count(model_names(status), name) == 0) {
     return error_response(model_not_found(status));
   }
   return {.body = json::serialize(model_object(name, status, created_s))};
@@ -189,8 +183,8 @@ Response health_response(const NodeService::Status& status) {
       {"slots", status.slots},
       {"context_tokens", status.context_tokens},
       {"queue", json::object{{"waiting", status.queue_waiting}, {"running", status.queue_running}}},
-      {"peers",
-       json::object{{"up", to_array(status.peers_up)}, {"down", to_array(status.peers_down)}}}};
+      {"peers", json::object{{"up", json::value_from(status.peers_up)},
+                             {"down", json::value_from(status.peers_down)}}}};
   if (condition(status) == "no_model") {
     openai::JsonWriter coded;
     openai::write_sentence(coded, status.why_no_model);
@@ -272,7 +266,7 @@ std::string list_json(const NodeService::Status& status, std::int64_t started_s,
       out.member("context_length", model.context_tokens);
     } else {
       out.member("modified_at", modified_at(model, started_s));
-      out.key("capabilities").raw(json::serialize(to_array(abilities_of(model))));
+      out.key("capabilities").raw(json::serialize(json::value_from(abilities_of(model))));
     }
     out.end_object();
   }
@@ -292,7 +286,7 @@ std::string show_json(const wire::ModelOffer& model, std::int64_t started_s) {
     out.member("murmur.context_length", model.context_tokens);
     if (family != "murmur") { out.member(family + ".context_length", model.context_tokens); }
   }
-  out.end_object().key("capabilities").raw(json::serialize(to_array(abilities_of(model))));
+  out.end_object().key("capabilities").raw(json::serialize(json::value_from(abilities_of(model))));
   return out.end_object().take();
 }
 
@@ -326,8 +320,7 @@ Response ollama_info(const Request& request, const NodeService::Status& status,
     return error_response({.message = problem->message, .param = problem->path, .code = {}},
                           openai::ApiFormat::OllamaChat);
   }
-  const std::vector<std::string> names = model_names(status);
-  if (std::find(names.begin(), names.end(), name) == names.end() && unknown_model.empty()) {
+  if (std::ranges::count(model_names(status), name) == 0 && unknown_model.empty()) {
     openai::ApiError error = model_not_found(status);
     if (request.path == "/api/pull") { error.message = say("cannot_pull", error.message); }
     return error_response(error, openai::ApiFormat::OllamaChat);

@@ -135,7 +135,7 @@ class TranslatedReply final : public Reply {
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {
     if (writer_->bytes() > bytes_max_) {
       end_with({.kind = FailureKind::EngineFailed,
-            .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
+                .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
       return;
     }
     writer_->end({.finish = end.finish,
@@ -194,17 +194,15 @@ class Whole final : public Reply {
   void add(const prompt::Delta& delta) override {
     if (delta.event) { return add_event(delta); }
     gathered_ += delta.text.size() + delta.reasoning.size();
-    if (gathered_ > bytes_max_) {
-      too_long_ = true;  // keeps the stored text bounded; on_end() reports it
-      return;
-    }
+    // This keeps the stored text bounded; on_end() reports it.
+    if (gathered_ > bytes_max_) { return; }
     completion_.text += delta.text;
     completion_.reasoning += delta.reasoning;
   }
 
  private:
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {
-    if (too_long_) {
+    if (gathered_ > bytes_max_) {
       fail({.kind = FailureKind::EngineFailed,
             .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
       return;
@@ -235,7 +233,6 @@ class Whole final : public Reply {
   openai::CompletionHead head_;
   std::size_t bytes_max_;
   std::size_t gathered_ = 0;
-  bool too_long_ = false;
   openai::Completion completion_;
   std::optional<openai::StreamAssembler> formed_;
   std::optional<Error> bad_event_;

@@ -4,6 +4,7 @@
 #include <random>
 #include <string>
 
+#include "base/big_endian.h"
 #include "base/client_id.h"
 #include "net/crypto/sha256.h"
 
@@ -22,11 +23,7 @@ std::uint32_t pseudonym(std::initializer_list<std::string_view> parts) {
     hash.add("\n");  // no header has one
     hash.add(part);
   }
-  std::uint32_t number = 0;
-  for (const char byte : hash.finish().substr(0, sizeof number)) {
-    number = (number << 8U) | static_cast<unsigned char>(byte);
-  }
-  return number | 1U;
+  return static_cast<std::uint32_t>(from_big_endian(hash.finish().substr(0, 4))) | 1U;
 }
 
 }  // namespace

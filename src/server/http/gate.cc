@@ -7,6 +7,7 @@
 
 #include "base/encoding.h"
 #include "base/key_spelling.h"
+#include "base/mime.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "net/crypto/sha256.h"
@@ -51,9 +52,7 @@ Result<void> check_api_key(std::string_view key) {
 Result<std::vector<std::string>> parse_api_keys(std::string_view text) {
   std::vector<std::string> keys;
   for (std::size_t number = 1; !text.empty(); ++number) {
-    const auto end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trimmed(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view line = trimmed(take_before(text, "\n"));
     if (line.empty() || line.starts_with('#')) { continue; }
     if (const auto good = check_api_key(line); !good) {
       return Error{"line " + std::to_string(number) + ": " + good.error().message};
@@ -130,10 +129,6 @@ Response preflight_response(const Request& request) {
 
 namespace {
 
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return boost::beast::iequals({a.data(), a.size()}, {b.data(), b.size()});
-}
-
 /// Returns the host of "host", "host:port", "[v6]" or "[v6]:port".
 std::string_view without_port(std::string_view authority) {
   if (!authority.starts_with('[')) { return authority.substr(0, authority.find(':')); }
@@ -177,7 +172,7 @@ std::optional<openai::ApiError> host_refusal(std::string_view host,
 bool same_origin(const Request& request) {
   const std::string_view origin = request.origin;
   const auto scheme = origin.find("://");
-  return scheme != origin.npos && equal_ignoring_case(origin.substr(scheme + 3), request.host);
+  return scheme != origin.npos && boost::beast::iequals(origin.substr(scheme + 3), request.host);
 }
 
 bool is_owners(std::string_view path) {
@@ -187,16 +182,10 @@ bool is_owners(std::string_view path) {
 /// Returns the key of "Bearer KEY" (RFC 6750 2.1); empty for anything else.
 std::string_view bearer_of(std::string_view authorization) {
   constexpr std::string_view kScheme = "Bearer ";
-  if (!equal_ignoring_case(authorization.substr(0, kScheme.size()), kScheme)) { return {}; }
+  if (!boost::beast::iequals(authorization.substr(0, kScheme.size()), kScheme)) { return {}; }
   authorization.remove_prefix(kScheme.size());
   const auto first = authorization.find_first_not_of(' ');
   return first == authorization.npos ? std::string_view() : authorization.substr(first);
-}
-
-bool is_json(std::string_view content_type) {
-  std::string_view type = content_type.substr(0, content_type.find(';'));
-  while (type.ends_with(' ') || type.ends_with('\t')) { type.remove_suffix(1); }
-  return equal_ignoring_case(type, "application/json");
 }
 
 }  // namespace
@@ -228,7 +217,7 @@ std::optional<openai::ApiError> refusal(const Request& request, bool on_loopback
   const bool is_upload =
       (takes_a_file(request.path) || request.path == kFilesPath) && !request.origin.empty();
   if (request.method == "POST" && request.is_from_browser && !request.content_type.empty() &&
-      !is_json(request.content_type) && !is_upload) {
+      !says_json(request) && !is_upload) {
     return openai::ApiError{.status = 415,
                             .message = "Content-Type must be application/json",
                             .code = "unsupported_media_type"};
@@ -255,9 +244,7 @@ bool shows_key(const Request& request, const ApiKeys& keys) {
 std::string owner_of(const Request& request, const ApiKeys& keys) {
   if (!keys.needed() || !keys.shared_owner.empty()) { return keys.shared_owner; }
   const std::string_view bearer = bearer_of(request.authorization);
-  crypto::Sha256 hash;
-  hash.add(keys.hold(bearer) ? bearer : std::string_view(request.api_key));
-  return to_hex(hash.finish());
+  return to_hex(key_digest(keys.hold(bearer) ? bearer : std::string_view(request.api_key)));
 }
 
 std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKeys& keys) {
@@ -273,7 +260,12 @@ std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKey
                           .code = "invalid_api_key"};
 }
 
-bool says_json(const Request& request) { return is_json(request.content_type); }
+bool says_json(const Request& request) {
+  std::string_view type = request.content_type;
+  type = type.substr(0, type.find(';'));
+  while (type.ends_with(' ') || type.ends_with('\t')) { type.remove_suffix(1); }
+  return boost::beast::iequals(type, "application/json");
+}
 
 bool asks_for_proposal(const Request& request) {
   return request.is_proposal && request.method == "POST" && request.path == "/v1/chat/completions";

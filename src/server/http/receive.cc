@@ -40,12 +40,10 @@ constexpr std::size_t kStreamPieceBytes = 256U << 10U;
 /// The limit on a form with a file: the largest file, and room for the other fields.
 constexpr std::size_t kFormBytesMax = openai::kBatchFileBytesMax + (64U << 10U);
 
-std::string text_of(beast::string_view text) { return {text.data(), text.size()}; }
-
 /// Writes the error in the form of the route's API, if the head was read far enough to tell.
 ReceiveFailure answer_with(const Head& head, unsigned status, Sentence message, std::string code) {
   return {error_response({.status = status, .message = std::move(message), .code = std::move(code)},
-                         error_format(path_of(text_of(head.target()))))};
+                         error_format(path_of(head.target())))};
 }
 
 ReceiveFailure too_large(const Head& head, std::size_t bytes_max) {
@@ -101,17 +99,13 @@ std::optional<ReceiveFailure> compression_of(const Head& head) {
                      "unsupported_media_type");
 }
 
-std::string header(const Head& head, std::string_view name) {
-  return text_of(head[beast::string_view(name.data(), name.size())]);
-}
-
 bool is_forwarded(const Head& head) {
   // Without any setting, nginx adds no header, but speaks HTTP/1.0 and asks to close.
   if (head.version() < 11 && beast::iequals(head[bhttp::field::connection], "close")) {
     return true;
   }
   return std::any_of(head.begin(), head.end(), [](const auto& field) {
-    const std::string name = lowered(text_of(field.name_string()));
+    const std::string name = lowered(field.name_string());
     // Such as X-Forwarded-For, X-Real-IP and CF-Connecting-IP.
     return name == "via" || name.find("forwarded") != std::string::npos || name.ends_with("-ip");
   });
@@ -120,39 +114,38 @@ bool is_forwarded(const Head& head) {
 /// Converts everything but the body.
 Request to_request(const Head& head) {
   Request request;
-  request.method = text_of(head.method_string());
-  request.path = known_path(path_of(text_of(head.target())));
-  const std::string target = text_of(head.target());
+  request.method = head.method_string();
+  request.path = known_path(path_of(head.target()));
+  const std::string target = head.target();
   if (const auto mark = target.find('?'); mark != target.npos) {
     request.query = target.substr(mark + 1);
   }
-  request.host = text_of(head[bhttp::field::host]);
-  request.origin = text_of(head[bhttp::field::origin]);
-  request.content_type = text_of(head[bhttp::field::content_type]);
-  request.is_from_browser = !request.origin.empty() || !header(head, "Sec-Fetch-Site").empty() ||
-                            !header(head, "Referer").empty();
-  request.wants_page = header(head, "Accept").find("text/html") != std::string::npos;
-  request.authorization = text_of(head[bhttp::field::authorization]);
-  request.api_key = header(head, "X-Api-Key");
-  request.idempotency_key = header(head, "Idempotency-Key");
-  request.preflight_method = text_of(head[bhttp::field::access_control_request_method]);
-  request.preflight_headers = text_of(head[bhttp::field::access_control_request_headers]);
-  request.propose = {.run = header(head, wire::kRunHeader),
-                     .layer = header(head, wire::kLayerHeader),
-                     .time_left_ms = header(head, wire::kTimeLeftHeader),
-                     .live = header(head, wire::kLiveHeader),
-                     .answer = header(head, wire::kAnswerHeader),
-                     .siblings = header(head, wire::kSiblingsHeader),
-                     .spare = header(head, wire::kSpareHeader),
-                     .background = header(head, wire::kBackgroundHeader),
-                     .client = header(head, wire::kClientHeader),
-                     .share = header(head, wire::kShareHeader),
-                     .keep = header(head, wire::kKeepHeader)};
-  request.user_agent = text_of(head[bhttp::field::user_agent]);
+  request.host = head[bhttp::field::host];
+  request.origin = head[bhttp::field::origin];
+  request.content_type = head[bhttp::field::content_type];
+  request.is_from_browser =
+      !request.origin.empty() || !head["Sec-Fetch-Site"].empty() || !head["Referer"].empty();
+  request.wants_page = head["Accept"].find("text/html") != std::string::npos;
+  request.authorization = head[bhttp::field::authorization];
+  request.api_key = head["X-Api-Key"];
+  request.idempotency_key = head["Idempotency-Key"];
+  request.preflight_method = head[bhttp::field::access_control_request_method];
+  request.preflight_headers = head[bhttp::field::access_control_request_headers];
+  request.propose = {.run = head[wire::kRunHeader],
+                     .layer = head[wire::kLayerHeader],
+                     .time_left_ms = head[wire::kTimeLeftHeader],
+                     .live = head[wire::kLiveHeader],
+                     .answer = head[wire::kAnswerHeader],
+                     .siblings = head[wire::kSiblingsHeader],
+                     .spare = head[wire::kSpareHeader],
+                     .background = head[wire::kBackgroundHeader],
+                     .client = head[wire::kClientHeader],
+                     .share = head[wire::kShareHeader],
+                     .keep = head[wire::kKeepHeader]};
+  request.user_agent = head[bhttp::field::user_agent];
   request.is_forwarded = is_forwarded(head);
   request.is_anthropic = head.count("Anthropic-Version") > 0;
-  request.is_proposal =
-      head.count(beast::string_view(wire::kRunHeader.data(), wire::kRunHeader.size())) > 0;
+  request.is_proposal = head.count(wire::kRunHeader) > 0;
   request.http_1_0 = head.version() < 11;
   request.keep_alive = head.keep_alive() && !request.http_1_0;
   return request;

@@ -113,8 +113,7 @@ bool allows(const Route& route, std::string_view method) {
 }
 
 std::optional<Route> find(std::string_view path) {
-  const auto* const own = std::find_if(kRoutes.begin(), kRoutes.end(),
-                                       [&](const Route& known) { return known.path == path; });
+  const auto* const own = std::ranges::find(kRoutes, path, &Route::path);
   if (own != kRoutes.end()) { return *own; }
   if (relay_format(path)) { return Route{path, Endpoint::Relay, "POST"}; }
   if (const QueryRoute* query = query_route(path)) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/attachments/reading_json.h"
 #include "api/batches/batch_line.h"
 #include "api/batches/objects.h"
 #include "api/batches/upload_form.h"
@@ -39,11 +40,6 @@ constexpr std::size_t kMetadataPairsMax = 16;
 constexpr std::size_t kMetadataKeyCharactersMax = 64;
 constexpr std::size_t kMetadataValueCharactersMax = 512;
 
-std::size_t count_characters(std::string_view utf8) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      utf8, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }));
-}
-
 std::int64_t read_window_seconds(const Field& window) {
   std::string_view text = window.text().value_or("24h");
   const std::int64_t hours = take_leading<std::int64_t>(text).value_or(0);
@@ -60,11 +56,11 @@ std::string read_batch_metadata(const Field& metadata) {
   if (keys.size() > kMetadataPairsMax) { metadata.complain("must have at most 16 pairs"); }
   for (const std::string_view key : keys) {
     const Field value = metadata[key];
-    if (count_characters(key) > kMetadataKeyCharactersMax) {
+    if (openai::count_code_points(key) > kMetadataKeyCharactersMax) {
       metadata.complain("must have keys of at most 64 characters");
     }
     if (!value.is_text() ||
-        count_characters(value.text().value_or("")) > kMetadataValueCharactersMax) {
+        openai::count_code_points(value.text().value_or("")) > kMetadataValueCharactersMax) {
       value.complain("must be text of at most 512 characters");
     }
   }
