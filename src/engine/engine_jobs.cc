@@ -102,11 +102,6 @@ Failure broke_off(const Error& error) {
   return {FailureKind::EngineFailed, say("engine_request_failed", error.message)};
 }
 
-asio::awaitable<void> sleep(asio::steady_timer& timer, Duration time) {
-  timer.expires_after(time);
-  co_await timer.async_wait(net::kNoThrow);
-}
-
 }  // namespace
 
 class EngineJobs::Impl {
@@ -225,7 +220,7 @@ class EngineJobs::Impl {
     const auto* const failure = std::get_if<Failure>(&reply);
     if (failure != nullptr && failure->kind == FailureKind::EngineFailed && info_) {
       asio::steady_timer pause(executor_);  // if the engine died, its exit status follows soon
-      co_await sleep(pause, kVerdictMax);
+      co_await net::sleep_for(pause, kVerdictMax);
     }
     if (fingerprint) { asked_.erase(asked_.find(*fingerprint)); }
     if (fingerprint && failure == nullptr) { deaths_.clear(*fingerprint); }
@@ -472,7 +467,7 @@ class EngineJobs::Impl {
     if (failure.kind == FailureKind::EngineFailed && !job->ended && !job->cancelled &&
         !job->starts_over) {
       callbacks_.on_broken();
-      co_await sleep(job->pause, kVerdictMax);
+      co_await net::sleep_for(job->pause, kVerdictMax);
       if (callbacks_.on_unable) { co_await examine_server(job, failure.message); }
       co_await slot_freed(job);  // if the answer took too long, the server still works on it
     }
@@ -496,14 +491,15 @@ class EngineJobs::Impl {
     }
     if (!is_open()) { co_return; }
     callbacks_.on_unable(say("about", "the engine cannot answer", failure));
-    co_await sleep(job->pause, 10 * kVerdictMax);  // until it has died, so that the job starts over
+    co_await net::sleep_for(job->pause,
+                            10 * kVerdictMax);  // until it has died, so that the job starts over
   }
 
   /// Restarts a job, of which nothing was passed on yet, when the engine is back.
   asio::awaitable<void> start_over(JobPtr job) {
     job->starts_over = false;
     while (!info_ && !job->ended && !job->cancelled) {
-      co_await sleep(job->pause, std::chrono::hours(1));
+      co_await net::sleep_for(job->pause, std::chrono::hours(1));
     }
     if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
     if (job->ended) { co_return; }
@@ -526,7 +522,8 @@ class EngineJobs::Impl {
         ++events_;  // the server answers, so it is not stuck
         co_return;
       }
-      co_await sleep(job->pause, slot_poll_pause(std::chrono::steady_clock::now() - begin));
+      co_await net::sleep_for(job->pause,
+                              slot_poll_pause(std::chrono::steady_clock::now() - begin));
     }
   }
 

@@ -214,7 +214,8 @@ class EngineSupervisor::Impl {
     const std::uint64_t tokens = slot_tokens(config_, model_) * config_.slots;
     return config_.lent.empty() && shape &&
            split::whole_bytes(*shape, tokens) + shape->extra_bytes +
-                   memory_to_see(model_.projector_bytes) <= room.value_or(INT64_MAX) + card_bytes();
+                   memory_to_see(model_.projector_bytes) <=
+               room.value_or(INT64_MAX) + card_bytes();
   }
 
   /// A head within the model's file counts as one of its layers.
@@ -452,10 +453,7 @@ class EngineSupervisor::Impl {
   }
 
   /// Waits for a change, at most for `time`. The caller must check for changes before it waits.
-  asio::awaitable<void> wait(Duration time) {
-    changed_.expires_after(time);
-    co_await changed_.async_wait(net::kNoThrow);
-  }
+  asio::awaitable<void> wait(Duration time) { co_await net::sleep_for(changed_, time); }
 
   [[nodiscard]] Sentence why_it_ended() const {
     if (!kill_reason_.empty()) { return kill_reason_; }
@@ -473,12 +471,12 @@ class EngineSupervisor::Impl {
   net::HttpClient client_;
   GgufSummary model_;
   bool is_on_disk_ = false;
-  bool has_states_ = false;         // and has loaded its model
-  std::optional<split::Card> gpu_;  // the one that the engine uses
+  bool has_states_ = false;               // and has loaded its model
+  std::optional<split::Card> gpu_;        // the one that the engine uses
   std::optional<split::Card> spare_gpu_;  // one that has worked, and was left
   std::optional<Instant> gpu_failed_at_;
   std::optional<ScratchFolder> new_folder_;  // in place of a removed one
-  std::string left_gpu_;    // a line that says why it no longer does
+  std::string left_gpu_;                     // a line that says why it no longer does
   std::string left_guesser_;
   std::string left_projector_;        // likewise
   std::string left_head_;             // likewise

@@ -97,8 +97,7 @@ class LlamaEngine::Impl {
       if (is_stuck(Instant(std::chrono::steady_clock::now() - begin))) {
         supervisor_.kill(say("engine_stuck", std::lround(to_seconds(stall_watch_.silence()))));
       }
-      stall_timer_.expires_after(kLookEvery);
-      co_await stall_timer_.async_wait(net::kNoThrow);
+      co_await net::sleep_for(stall_timer_, kLookEvery);
     }
   }
 

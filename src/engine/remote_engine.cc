@@ -176,10 +176,7 @@ class RemoteEngine::Impl {
   }
 
   /// Waits for a change, at most for `time`.
-  asio::awaitable<void> wait(Duration time) {
-    changed_.expires_after(time);
-    co_await changed_.async_wait(net::kNoThrow);
-  }
+  asio::awaitable<void> wait(Duration time) { co_await net::sleep_for(changed_, time); }
 
   [[nodiscard]] net::HttpClient new_client(Duration silence_max) const {
     net::HttpClient client(executor_, config_.url.endpoint, {.silence = silence_max},

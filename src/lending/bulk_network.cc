@@ -192,8 +192,7 @@ class BulkNetwork::Impl {
     }
     asio::steady_timer pause(io_);
     for (int step = 0; step < kStopSteps && (tasks_.size() > 1 || !connections().empty()); ++step) {
-      pause.expires_after(kStopStep);
-      co_await pause.async_wait(net::kNoThrow);
+      co_await net::sleep_for(pause, kStopStep);
     }
     for (const auto& connection : connections()) { connection->close(why); }
     io_.stop();

@@ -342,8 +342,7 @@ asio::awaitable<void> ModelRelay::run() {
     // the network, which ends first.
     co_await acceptor_.async_wait(asio::socket_base::wait_read, net::kNoThrow);
     if (!cluster_.is_arriving() && accept_all()) { continue; }
-    timer_.expires_after(kRelayPause);
-    co_await timer_.async_wait(net::kNoThrow);
+    co_await net::sleep_for(timer_, kRelayPause);
   }
 }
 

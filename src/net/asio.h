@@ -14,6 +14,12 @@ using boost::system::error_code;
 /// Makes I/O return errors as values: `const auto [ec, n] = co_await ...`.
 inline constexpr auto kNoThrow = asio::as_tuple(asio::use_awaitable);
 
+/// Waits on `timer` until `time` has passed, or until the timer is cancelled.
+[[nodiscard]] auto sleep_for(auto& timer, Duration time) {
+  timer.expires_after(time);
+  return timer.async_wait(kNoThrow);
+}
+
 using Clock = std::chrono::steady_clock;
 
 /// Returns the time for state machines that have no clock.

@@ -41,8 +41,7 @@ NetworkWatch::NetworkWatch(boost::asio::any_io_executor executor, std::string na
 boost::asio::awaitable<void> NetworkWatch::run() {
   while (!stopped_ && !cluster_.config().is_for_loopback()) {
     tick();
-    timer_.expires_after(pairing::MemberFinder::kTickEvery);
-    co_await timer_.async_wait(net::kNoThrow);
+    co_await net::sleep_for(timer_, pairing::MemberFinder::kTickEvery);
   }
 }
 

@@ -399,8 +399,7 @@ asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendati
   co_await look_for_own_models(purpose);
   asio::steady_timer pause(loop.executor());
   for (bool waits = true; waits;) {
-    pause.expires_after(300ms);
-    co_await pause.async_wait(net::kNoThrow);
+    co_await net::sleep_for(pause, 300ms);
     co_await household_.survey();
     waits = is_measuring() || (household_.reports().size() == 1 && loop.now() < arrived_by);
   }
@@ -614,8 +613,7 @@ asio::awaitable<void> Arranger::watch() {
       suggest();
     }
     if (!cares) { judged.clear(), suggestion_.reset(), copy_from_.clear(); }
-    pause.expires_after(1s);
-    co_await pause.async_wait(net::kNoThrow);
+    co_await net::sleep_for(pause, 1s);
   }
 }
 

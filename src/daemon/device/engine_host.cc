@@ -79,8 +79,7 @@ class LlamaHost final : public EngineHost {
                               (listens ? "the node is stopping" : listens.error().message);
       if (stopping_ || net::steady_time() > end) { co_return Error{why}; }
       if (is_first) { spdlog::info("engine: {}; waiting for it", why); }
-      pause_.expires_after(std::chrono::seconds(1));
-      co_await pause_.async_wait(net::kNoThrow);
+      co_await net::sleep_for(pause_, std::chrono::seconds(1));
     }
   }
 

@@ -114,8 +114,7 @@ asio::awaitable<void> Household::survey() {
   }
   asio::steady_timer pause(loop_.executor());
   for (const Instant end = loop_.now() + 2s; !asked_.empty() && loop_.now() < end;) {
-    pause.expires_after(10ms);
-    co_await pause.async_wait(net::kNoThrow);
+    co_await net::sleep_for(pause, 10ms);
   }
 }
 

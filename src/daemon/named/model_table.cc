@@ -398,8 +398,8 @@ asio::awaitable<void> ModelTable::watch() {
   asio::steady_timer pause(timer_.get_executor());
   while (!is_stopping_) {
     for (const auto& [key, entry] : entries_) { measure(*entry); }
-    pause.expires_after(own().model.is_loading() && entries_.size() > 1 ? 100ms : 1000ms);
-    co_await pause.async_wait(net::kNoThrow);
+    co_await net::sleep_for(pause,
+                            own().model.is_loading() && entries_.size() > 1 ? 100ms : 1000ms);
   }
 }
 
@@ -521,10 +521,7 @@ asio::awaitable<Result<void>> ModelTable::use_as_own(std::string path) {
   residence_.vacate(true);
   settle();
   asio::steady_timer pause(timer_.get_executor());
-  while (!residence_.is_vacant() && !is_stopping_) {
-    pause.expires_after(50ms);
-    co_await pause.async_wait(net::kNoThrow);
-  }
+  while (!residence_.is_vacant() && !is_stopping_) { co_await net::sleep_for(pause, 50ms); }
   own().end_started(say("other_model_loading"));  // the new model must not answer in its name
   Result<void> changed = co_await host_.model.use(std::move(path));
   if (changed || host_.driver.engine().ready()) {

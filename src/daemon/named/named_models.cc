@@ -271,8 +271,7 @@ void NamedModels::join(const Cluster& cluster, const NodeLending& lending) {
 asio::awaitable<void> NamedModels::follow_members() {
   asio::steady_timer pause(host_.driver.loop().executor());
   while (!host_.driver.loop().draining()) {
-    pause.expires_after(1s);
-    co_await pause.async_wait(net::kNoThrow);
+    co_await net::sleep_for(pause, 1s);
     members_->ask(false);
   }
 }

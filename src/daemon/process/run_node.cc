@@ -341,8 +341,7 @@ class NodeProcess {
         if (!folder || !is_held(*folder, platform::own_process_id())) { break; }
         named_.table().rest();
       }
-      timer.expires_after(idle_for() < idle_max ? idle_max - idle_for() : 1s);
-      co_await timer.async_wait(net::kNoThrow);
+      co_await net::sleep_for(timer, idle_for() < idle_max ? idle_max - idle_for() : 1s);
     }
     if (stopping_) { co_return; }
     spdlog::info("stopping: there were no requests for a while");
@@ -366,8 +365,7 @@ class NodeProcess {
                                platform::has_worked.exchange(false) ? kSecondsAfterStep : 0});
       if (seconds_left == 0) { awake.reset(); }
       if (seconds_left > 0 && !awake) { awake = platform::stay_awake(); }
-      timer.expires_after(1s);
-      co_await timer.async_wait(net::kNoThrow);
+      co_await net::sleep_for(timer, 1s);
     }
   }
 
@@ -377,8 +375,7 @@ class NodeProcess {
       engine::delete_old_states(plan_.states.folder);
       (void)platform::make_folder(plan_.states.folder);  // the owner may have deleted them
       (void)platform::make_folder(plan_.states.scratch);
-      timer.expires_after(std::chrono::minutes(1));
-      co_await timer.async_wait(net::kNoThrow);
+      co_await net::sleep_for(timer, std::chrono::minutes(1));
     }
   }
 
@@ -454,8 +451,7 @@ class NodeProcess {
     asio::steady_timer timer(io_);
     std::string tried;  // the state of the missing file, when it came and did not load
     while (!stopping_) {
-      timer.expires_after(1s);
-      co_await timer.async_wait(net::kNoThrow);
+      co_await net::sleep_for(timer, 1s);
       if (arranger_ || !model_.is_loading()) { explain_absence(); }
       const bool is_down = arranger_ && !driver_.engine().ready() && !model_.is_loading();
       if (is_down && !stopping_ && !config_.model_path.empty() &&

@@ -284,8 +284,7 @@ asio::awaitable<void> SplitEngine::unload() {
 
 asio::awaitable<void> SplitEngine::pause(Duration time) {
   if (stopping_) { co_return; }
-  changed_.expires_after(time);
-  co_await changed_.async_wait(net::kNoThrow);
+  co_await net::sleep_for(changed_, time);
 }
 
 void SplitEngine::lose(const Sentence& why) {
