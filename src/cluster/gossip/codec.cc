@@ -288,8 +288,6 @@ Decoded<std::uint32_t> split_user_header(std::string_view& bytes) {
 
 namespace {
 
-void append_type(MessageType type, std::string& out) { out.push_back(static_cast<char>(type)); }
-
 void name_field(MsgpackWriter& out, std::string_view key, std::string_view name) {
   MURMUR_ASSERT(name.size() <= kNameBytesMax);
   out.field(key, name);
@@ -322,18 +320,14 @@ void source_fields(MsgpackWriter& out, const std::optional<Source>& source) {
 }
 
 void append(const Ping& ping, std::string& to) {
-  append_type(MessageType::Ping, to);
-  MsgpackWriter out(to);
-  out.map(2 + source_pairs(ping.source));
+  MsgpackWriter out = begin_message(MessageType::Ping, 2 + source_pairs(ping.source), to);
   name_field(out, "Node", ping.node);
   out.field("SeqNo", ping.sequence);
   source_fields(out, ping.source);
 }
 
 void append(const IndirectPing& ping, std::string& to) {
-  append_type(MessageType::IndirectPing, to);
-  MsgpackWriter out(to);
-  out.map(5 + source_pairs(ping.source));
+  MsgpackWriter out = begin_message(MessageType::IndirectPing, 5 + source_pairs(ping.source), to);
   out.boolean_field("Nack", ping.wants_nack);
   name_field(out, "Node", ping.node);
   out.field("Port", ping.target.port());
@@ -343,25 +337,19 @@ void append(const IndirectPing& ping, std::string& to) {
 }
 
 void append(const Ack& ack, std::string& to) {
-  append_type(MessageType::Ack, to);
-  MsgpackWriter out(to);
-  out.map(2);
+  MsgpackWriter out = begin_message(MessageType::Ack, 2, to);
   out.field_or_nil("Payload", ack.payload);
   out.field("SeqNo", ack.sequence);
 }
 
 void append(const Nack& nack, std::string& to) {
-  append_type(MessageType::Nack, to);
-  MsgpackWriter out(to);
-  out.map(1);
+  MsgpackWriter out = begin_message(MessageType::Nack, 1, to);
   out.field("SeqNo", nack.sequence);
 }
 
 void append_accusation(MessageType type, std::string_view from, std::uint32_t incarnation,
                        std::string_view node, std::string_view signature, std::string& to) {
-  append_type(type, to);
-  MsgpackWriter out(to);
-  out.map(signature.empty() ? 3 : 4);
+  MsgpackWriter out = begin_message(type, signature.empty() ? 3 : 4, to);
   name_field(out, "From", from);
   out.field("Incarnation", incarnation);
   name_field(out, "Node", node);
@@ -377,9 +365,7 @@ void append(const Dead& dead, std::string& to) {
 }
 
 void append(const Alive& alive, std::string& to) {
-  append_type(MessageType::Alive, to);
-  MsgpackWriter out(to);
-  out.map(6);
+  MsgpackWriter out = begin_message(MessageType::Alive, 6, to);
   out.field("Addr", alive.endpoint.address());
   out.field("Incarnation", alive.incarnation);
   meta_field(out, alive.meta);
@@ -389,7 +375,7 @@ void append(const Alive& alive, std::string& to) {
 }
 
 void append(const User& user, std::string& to) {
-  append_type(MessageType::User, to);
+  to.push_back(static_cast<char>(MessageType::User));
   to.append(user.bytes);
 }
 
@@ -405,9 +391,7 @@ void append_entry(const NodeEntry& node, MsgpackWriter& out) {
 }
 
 void append(const PushPull& exchange, std::string& to) {
-  append_type(MessageType::PushPull, to);
-  MsgpackWriter out(to);
-  out.map(3);
+  MsgpackWriter out = begin_message(MessageType::PushPull, 3, to);
   out.boolean_field("Join", exchange.join);
   out.field("Nodes", exchange.nodes.size());
   out.field("UserStateLen", exchange.user_state.size());
@@ -416,17 +400,13 @@ void append(const PushPull& exchange, std::string& to) {
 }
 
 void append_to_stream(const User& user, std::string& to) {
-  append_type(MessageType::User, to);
-  MsgpackWriter out(to);
-  out.map(1);
+  MsgpackWriter out = begin_message(MessageType::User, 1, to);
   out.field("UserMsgLen", user.bytes.size());
   to.append(user.bytes);
 }
 
 void append(const StreamError& error, std::string& to) {
-  append_type(MessageType::Error, to);
-  MsgpackWriter out(to);
-  out.map(1);
+  MsgpackWriter out = begin_message(MessageType::Error, 1, to);
   out.field("Error", error.text);
 }
 
@@ -439,9 +419,7 @@ void append_message(const Message& message, std::string& out) {
 void append_compressed(std::string_view message, std::string& out) {
   std::string codes;
   lzw_encode(message, codes);
-  append_type(MessageType::Compress, out);
-  MsgpackWriter to(out);
-  to.map(2);
+  MsgpackWriter to = begin_message(MessageType::Compress, 2, out);
   to.field("Algo", 0U);
   to.field("Buf", codes);
 }

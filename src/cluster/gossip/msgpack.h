@@ -124,4 +124,12 @@ class MsgpackWriter {
   std::string& into_;
 };
 
+/// Appends a message's type byte and the head of its map. Returns the writer for the map's pairs.
+[[nodiscard]] MsgpackWriter begin_message(auto type, std::size_t pairs, std::string& into) {
+  into.push_back(static_cast<char>(type));
+  MsgpackWriter out(into);
+  out.map(pairs);
+  return out;
+}
+
 }  // namespace murmur::gossip

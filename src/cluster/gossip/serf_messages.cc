@@ -19,8 +19,6 @@ enum class SerfType : std::uint8_t {
   Tags = 0xff,      // in a node's metadata
 };
 
-void append_type(SerfType type, std::string& out) { out.push_back(static_cast<char>(type)); }
-
 bool is_type(std::string_view bytes, SerfType type) {
   return !bytes.empty() && static_cast<SerfType>(bytes[0]) == type;
 }
@@ -137,9 +135,7 @@ void put_tag(std::vector<Tag>& tags, Tag tag) {
 
 Decoded<std::string> encode_tags(std::span<const Tag> tags) {
   std::string meta;
-  append_type(SerfType::Tags, meta);
-  MsgpackWriter out(meta);
-  out.map(tags.size());
+  MsgpackWriter out = begin_message(SerfType::Tags, tags.size(), meta);
   for (const Tag& tag : tags) {
     out.field(tag.key, tag.value);
     if (meta.size() > kMetaBytesMax) { return DecodeError::BadMeta; }
@@ -181,26 +177,20 @@ Decoded<SerfMessage> decode_serf_message(std::string_view bytes) {
 }
 
 void append_serf_message(const LeaveIntent& intent, std::string& out) {
-  append_type(SerfType::Leave, out);
-  MsgpackWriter to(out);
-  to.map(3);
+  MsgpackWriter to = begin_message(SerfType::Leave, 3, out);
   to.field("LTime", intent.time);
   to.field("Node", intent.node);
   to.boolean_field("Prune", intent.prune);
 }
 
 void append_serf_message(const JoinIntent& intent, std::string& out) {
-  append_type(SerfType::Join, out);
-  MsgpackWriter to(out);
-  to.map(2);
+  MsgpackWriter to = begin_message(SerfType::Join, 2, out);
   to.field("LTime", intent.time);
   to.field("Node", intent.node);
 }
 
 void append_serf_message(const Query& query, std::string& out) {
-  append_type(SerfType::Query, out);
-  MsgpackWriter to(out);
-  to.map(11);
+  MsgpackWriter to = begin_message(SerfType::Query, 11, out);
   to.field("Addr", query.from.address());
   list_field(to, "Filters", query.filters);
   to.field("Flags", query.flags);
@@ -216,9 +206,7 @@ void append_serf_message(const Query& query, std::string& out) {
 }
 
 void append_serf_message(const QueryResponse& response, std::string& out) {
-  append_type(SerfType::QueryResponse, out);
-  MsgpackWriter to(out);
-  to.map(5);
+  MsgpackWriter to = begin_message(SerfType::QueryResponse, 5, out);
   to.field("Flags", response.flags);
   to.field("From", response.from);
   to.field("ID", response.id);
@@ -237,9 +225,7 @@ Decoded<std::string_view> decode_key_request(std::string_view payload) {
 }
 
 void append_key_request(std::string_view key, std::string& out) {
-  append_type(SerfType::KeyRequest, out);
-  MsgpackWriter to(out);
-  to.map(1);
+  MsgpackWriter to = begin_message(SerfType::KeyRequest, 1, out);
   to.field_or_nil("Key", key);
 }
 
@@ -259,9 +245,7 @@ Decoded<KeyResponse> decode_key_response(std::string_view payload) {
 }
 
 void append_key_response(const KeyResponse& response, std::string& out) {
-  append_type(SerfType::KeyResponse, out);
-  MsgpackWriter to(out);
-  to.map(4);
+  MsgpackWriter to = begin_message(SerfType::KeyResponse, 4, out);
   list_field(to, "Keys", response.keys);
   to.field("Message", response.message);
   to.field("PrimaryKey", response.primary_key);
@@ -269,9 +253,7 @@ void append_key_response(const KeyResponse& response, std::string& out) {
 }
 
 void append_user_state(const SerfClocks& clocks, std::string& out, std::string_view extension) {
-  append_type(SerfType::PushPull, out);
-  MsgpackWriter to(out);
-  to.map(extension.empty() ? 6 : 7);
+  MsgpackWriter to = begin_message(SerfType::PushPull, extension.empty() ? 6 : 7, out);
   to.field("EventLTime", clocks.events);
   to.raw("Events");
   to.array(0);

@@ -15,9 +15,7 @@ constexpr char kHandoverNote = 'H';
 constexpr char kRefusalNote = 'R';
 
 void append_note(const Handover& handover, std::string& bytes) {
-  bytes += kHandoverNote;
-  gossip::MsgpackWriter out(bytes);
-  out.map(5);
+  gossip::MsgpackWriter out = gossip::begin_message(kHandoverNote, 5, bytes);
   out.field("Key", handover.key);
   out.field("Name", handover.name);
   out.field("Sig", handover.signature);
@@ -26,9 +24,7 @@ void append_note(const Handover& handover, std::string& bytes) {
 }
 
 void append_note(const Refusal& refusal, std::string& bytes) {
-  bytes += kRefusalNote;
-  gossip::MsgpackWriter out(bytes);
-  out.map(2);
+  gossip::MsgpackWriter out = gossip::begin_message(kRefusalNote, 2, bytes);
   out.field("By", refusal.by);
   out.field("Key", refusal.key);
 }
