@@ -51,11 +51,7 @@ constexpr auto kCommands = std::to_array<Command>(
 
 int version_command(const CommandLine& line, const BuildInfo& build) {
   Options options({"version", "Shows what this binary was built from.", "", "murmur version"});
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return report(arguments.error()); }
-  if (!arguments->words.empty()) {
-    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
-  }
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
   std::cout << "murmur " << build.version << "\n"
             << "engine: "
             << (build.llama_cpp.empty() ? "none bundled" : "llama.cpp " + build.llama_cpp) << "\n"

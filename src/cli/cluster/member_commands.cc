@@ -23,25 +23,6 @@ const char* const kAdmitExample =
     "murmur admit\n"
     "murmur admit 123456";
 
-struct AdmitOptions {
-  NodeFlags node;
-  std::string digits;  ///< empty: only show who waits
-};
-
-Result<AdmitOptions, Stop> parse_admit(const CommandLine& line) {
-  AdmitOptions admit;
-  Options options(
-      {"admit",
-       "Lets a device into the cluster that runs murmur join without a token. Give the\n"
-       "digits that it shows. Without digits, lists the devices that wait.",
-       "[DIGITS] [FLAGS]", kAdmitExample});
-  add_node_flags(options, admit.node);
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return arguments.error(); }
-  for (const std::string& word : arguments->words) { admit.digits += word; }  // 123 456
-  return admit;
-}
-
 std::string waiting_text(const http::ClusterView& view) {
   if (view.join_requests.empty()) {
     return "no device is waiting; run murmur join on the one that you want to add\n";
@@ -58,16 +39,25 @@ std::string waiting_text(const http::ClusterView& view) {
 }  // namespace
 
 int admit_command(const CommandLine& line) {
-  const Result<AdmitOptions, Stop> admit = parse_admit(line);
-  if (!admit) { return report(admit.error()); }
+  NodeFlags flags;
+  Options options(
+      {"admit",
+       "Lets a device into the cluster that runs murmur join without a token. Give the\n"
+       "digits that it shows. Without digits, lists the devices that wait.",
+       "[DIGITS] [FLAGS]", kAdmitExample});
+  add_node_flags(options, flags);
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return report(arguments.error()); }
+  std::string digits;  // empty: only show who waits
+  for (const std::string& word : arguments->words) { digits += word; }  // 123 456
 
-  if (!admit->digits.empty() && !may_destroy("admit", admit->node)) { return kFailed; }
+  if (!digits.empty() && !may_destroy("admit", flags)) { return kFailed; }
   net::HttpRequest request{.target = "/murmur/peers"};
-  if (!admit->digits.empty()) { request = owner_post("/murmur/admit", "digits", admit->digits); }
-  const Result<std::string, int> json = fetch_for("admit", admit->node, std::move(request));
+  if (!digits.empty()) { request = owner_post("/murmur/admit", "digits", digits); }
+  const Result<std::string, int> json = fetch_for("admit", flags, std::move(request));
   if (!json) { return json.error(); }
   Output output(platform::kOutput);
-  if (!admit->digits.empty()) {
+  if (!digits.empty()) {
     output.write("admitted; the device joins as soon as its user confirms the digits there\n");
     return kDone;
   }
@@ -83,30 +73,6 @@ const char* const kRemoveExample =
     "murmur peers\n"
     "murmur remove old-laptop";
 
-struct RemoveOptions {
-  NodeFlags node;
-  std::string member;
-};
-
-Result<RemoveOptions, Stop> parse_remove(const CommandLine& line) {
-  RemoveOptions remove;
-  Options options(
-      {"remove",
-       "Takes another device out of the cluster for good, for example one that was sold\n"
-       "or stolen. All other members get a new key, which that device never sees. Old\n"
-       "join tokens no longer work. Devices that are switched off now need to be\n"
-       "admitted again. NAME is the device's name for people, or its id.",
-       "NAME [FLAGS]", kRemoveExample});
-  add_node_flags(options, remove.node);
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return arguments.error(); }
-  if (arguments->words.size() != 1) {
-    return options.wrong_usage("name one member; murmur peers lists them");
-  }
-  remove.member = arguments->words.front();
-  return remove;
-}
-
 std::string removal_text(const http::Removal& removal) {
   std::string text = printable(removal.removed) + " was removed; " +
                      std::to_string(removal.members) +
@@ -120,12 +86,25 @@ std::string removal_text(const http::Removal& removal) {
 }  // namespace
 
 int remove_command(const CommandLine& line) {
-  const Result<RemoveOptions, Stop> remove = parse_remove(line);
-  if (!remove) { return report(remove.error()); }
-  if (!may_destroy("remove", remove->node)) { return kFailed; }
+  NodeFlags flags;
+  Options options(
+      {"remove",
+       "Takes another device out of the cluster for good, for example one that was sold\n"
+       "or stolen. All other members get a new key, which that device never sees. Old\n"
+       "join tokens no longer work. Devices that are switched off now need to be\n"
+       "admitted again. NAME is the device's name for people, or its id.",
+       "NAME [FLAGS]", kRemoveExample});
+  add_node_flags(options, flags);
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return report(arguments.error()); }
+  if (arguments->words.size() != 1) {
+    return report(options.wrong_usage("name one member; murmur peers lists them"));
+  }
+  const std::string& member = arguments->words.front();
+  if (!may_destroy("remove", flags)) { return kFailed; }
 
   const Result<std::string, int> json =
-      fetch_for("remove", remove->node, owner_post("/murmur/remove", "member", remove->member));
+      fetch_for("remove", flags, owner_post("/murmur/remove", "member", member));
   if (!json) { return json.error(); }
   Output output(platform::kOutput);
   const Result<http::Removal> removal = http::read_removal(*json);
@@ -143,32 +122,6 @@ const char* const kLeaveExample =
     "murmur leave\n"
     "murmur leave --node http://127.0.0.1:8421\n"
     "murmur leave --data ~/other-node";
-
-struct LeaveOptions {
-  NodeFlags node;
-  std::string data_folder;  ///< empty: not given
-};
-
-Result<LeaveOptions, Stop> parse_leave(const CommandLine& line) {
-  LeaveOptions leave;
-  Options options(
-      {"leave",
-       "Tells the running node to leave its cluster, forget the cluster's key, and stop. If it\n"
-       "is not running, removes the key from its data folder instead. The node keeps its\n"
-       "identity. If several nodes run on this device, name one with --node or --data.",
-       "[FLAGS]", kLeaveExample});
-  add_node_flags(options, leave.node);
-  options.add({"--data", "FOLDER",
-               "Data folder of the node; with --node, used only if that node "
-               "does not answer; default: ~/.local/share/murmur"},
-              text_into(leave.data_folder));
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return arguments.error(); }
-  if (!arguments->words.empty()) {
-    return options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\"");
-  }
-  return leave;
-}
 
 /// Deletes the cluster from a data folder and returns the message about it. Does not create a
 /// missing folder.
@@ -242,19 +195,31 @@ Result<std::string> only_cluster_folder() {
 }  // namespace
 
 int leave_command(const CommandLine& line) {
-  Result<LeaveOptions, Stop> leave = parse_leave(line);
-  if (!leave) { return report(leave.error()); }
-  const bool names_node = !leave->node.url.empty();
-  if (!names_node && leave->data_folder.empty()) {
+  NodeFlags flags;
+  std::string data_folder;  // empty: not given
+  Options options(
+      {"leave",
+       "Tells the running node to leave its cluster, forget the cluster's key, and stop. If it\n"
+       "is not running, removes the key from its data folder instead. The node keeps its\n"
+       "identity. If several nodes run on this device, name one with --node or --data.",
+       "[FLAGS]", kLeaveExample});
+  add_node_flags(options, flags);
+  options.add({"--data", "FOLDER",
+               "Data folder of the node; with --node, used only if that node "
+               "does not answer; default: ~/.local/share/murmur"},
+              text_into(data_folder));
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
+  const bool names_node = !flags.url.empty();
+  if (!names_node && data_folder.empty()) {
     const Result<std::string> only = only_cluster_folder();
     if (!only) { return report("leave", only.error().message, kUsage); }
-    leave->data_folder = *only;
+    data_folder = *only;
   }
-  const bool names_folder = !leave->data_folder.empty();
+  const bool names_folder = !data_folder.empty();
   if (names_folder && !names_node) {
-    const std::vector<daemon::RunningNode> users = members_here(leave->data_folder);
-    if (users.empty()) { return leave_folder(leave->data_folder, ""); }
-    leave->node.url = users.front().url;
+    const std::vector<daemon::RunningNode> users = members_here(data_folder);
+    if (users.empty()) { return leave_folder(data_folder, ""); }
+    flags.url = users.front().url;
   } else if (!names_node) {
     const Result<daemon::RunningNode> usual = find_usual_node();
     if (!usual) { return report("leave", usual.error().message, kFailed); }
@@ -263,10 +228,10 @@ int leave_command(const CommandLine& line) {
     if (is_outside && folder) {
       return leave_folder(*folder, "no running node is in a cluster, and ");
     }
-    if (!may_destroy("leave", leave->node)) { return kFailed; }
-    leave->node.url = usual->url;
+    if (!may_destroy("leave", flags)) { return kFailed; }
+    flags.url = usual->url;
   }
-  const Result<NodeAddress> node = node_address(leave->node);
+  const Result<NodeAddress> node = node_address(flags);
   if (!node) { return report("leave", node.error().message, kUsage); }
 
   int signal = 0;
@@ -274,17 +239,17 @@ int leave_command(const CommandLine& line) {
   if (signal != 0) { return killed_by(signal); }
   if (left) {
     Output(platform::kOutput)
-        .write("the node at " + leave->node.url +
+        .write("the node at " + flags.url +
                " has left its cluster and is stopping; murmur join brings it back\n");
     return kDone;
   }
   const Result<std::string> folder =
-      names_folder ? Result<std::string>(boost::system::in_place_value, leave->data_folder)
+      names_folder ? Result<std::string>(boost::system::in_place_value, data_folder)
                    : daemon::default_data_folder();
   // Use the folder only if folder and node were both given, or both defaulted.
   const bool tries_folder = left.error().unreachable && names_folder == names_node && folder;
   if (!tries_folder) { return report("leave", left.error()); }
-  return leave_folder(*folder, "no node answers at " + leave->node.url + ", and ");
+  return leave_folder(*folder, "no node answers at " + flags.url + ", and ");
 }
 
 }  // namespace murmur::cli

@@ -16,34 +16,6 @@
 namespace murmur::cli {
 namespace {
 
-struct CopyOptions {
-  NodeFlags node;
-  std::string data_folder;
-  std::string name;    // empty: the one that it has there
-  std::string device;  // empty: the one that the node advises
-};
-
-Result<CopyOptions, Stop> parse_copy(const CommandLine& line) {
-  CopyOptions copy;
-  Options options({"copy",
-                   "Copies the model of another device of the cluster, checks it, and makes this\n"
-                   "device's node use it. Resumes an interrupted copy. Without a name, takes the\n"
-                   "device that murmur peers advises.",
-                   "[FLAGS] [DEVICE]", "murmur copy\nmurmur copy desk"});
-  add_node_flags(options, copy.node);
-  options.add({"--data", "FOLDER", "Data folder of the node; default: ~/.local/share/murmur"},
-              text_into(copy.data_folder));
-  options.add({"--name", "NAME", "Name for the model on this device, if another has its name"},
-              text_into(copy.name));
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return arguments.error(); }
-  if (arguments->words.size() > 1) {
-    return options.wrong_usage("give one device, in quotes if its name has spaces");
-  }
-  if (!arguments->words.empty()) { copy.device = arguments->words.front(); }
-  return copy;
-}
-
 Result<http::PeerView> device_to_copy(const http::ClusterView& view, std::string wanted) {
   const auto self = std::ranges::find(view.members, true, &http::PeerView::is_self);
   if (self == view.members.end()) {
@@ -67,15 +39,33 @@ Result<http::PeerView> device_to_copy(const http::ClusterView& view, std::string
 }  // namespace
 
 int copy_command(const CommandLine& line) {
-  const Result<CopyOptions, Stop> copy = parse_copy(line);
-  if (!copy) { return report(copy.error()); }
-  const Result<std::string> folder = models_folder(copy->data_folder);
+  NodeFlags flags;
+  std::string data_folder;
+  std::string own_name;  // empty: the one that it has there
+  std::string device;    // empty: the one that the node advises
+  Options options({"copy",
+                   "Copies the model of another device of the cluster, checks it, and makes this\n"
+                   "device's node use it. Resumes an interrupted copy. Without a name, takes the\n"
+                   "device that murmur peers advises.",
+                   "[FLAGS] [DEVICE]", "murmur copy\nmurmur copy desk"});
+  add_node_flags(options, flags);
+  options.add({"--data", "FOLDER", "Data folder of the node; default: ~/.local/share/murmur"},
+              text_into(data_folder));
+  options.add({"--name", "NAME", "Name for the model on this device, if another has its name"},
+              text_into(own_name));
+  const Result<Arguments, Stop> arguments = options.parse(line);
+  if (!arguments) { return report(arguments.error()); }
+  if (arguments->words.size() > 1) {
+    return report(options.wrong_usage("give one device, in quotes if its name has spaces"));
+  }
+  if (!arguments->words.empty()) { device = arguments->words.front(); }
+  const Result<std::string> folder = models_folder(data_folder);
   if (!folder) { return report("copy", folder.error().message, kUsage); }
-  tell_whose_node("copy", copy->node);
-  const Result<std::string, int> json = fetch_for("copy", copy->node, {.target = "/murmur/peers"});
+  tell_whose_node("copy", flags);
+  const Result<std::string, int> json = fetch_for("copy", flags, {.target = "/murmur/peers"});
   if (!json) { return json.error(); }
   const Result<http::ClusterView> view = http::read_cluster(*json);
-  const Result<http::PeerView> from = view ? device_to_copy(*view, copy->device) : view.error();
+  const Result<http::PeerView> from = view ? device_to_copy(*view, device) : view.error();
   if (!from) { return report("copy", from.error().message, kFailed); }
 
   for (const http::PeerView& it : view->members) {
@@ -90,12 +80,12 @@ int copy_command(const CommandLine& line) {
                printable(it.model) + "\n");
   }
   const auto pulled = pull_model({.what = models::model_name(from->model) + "@" + from->name,
-                                  .name = copy->name,
+                                  .name = own_name,
                                   .command = "copy"},
                                  *folder);
   if (!pulled) { return pulled.error(); }
   const std::string& name = pulled->manifest.name;
-  const auto used = fetch_for("copy", copy->node, owner_post("/murmur/models/use", "model", name));
+  const auto used = fetch_for("copy", flags, owner_post("/murmur/models/use", "model", name));
   if (!used) { return used.error(); }
   Output(platform::kOutput).write("this device now runs " + name + "\n");
   return kDone;

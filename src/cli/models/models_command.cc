@@ -366,11 +366,7 @@ int models_command(const CommandLine& line) {
        "[FLAGS]", "murmur models\nmurmur models --json"});
   options.add({"--data", "FOLDER", kDataHelp}, text_into(data_folder));
   options.add_switch("--json", json, "Print one JSON object instead");
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return report(arguments.error()); }
-  if (!arguments->words.empty()) {
-    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
-  }
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
   const Result<std::string> folder = models_folder(data_folder);
   if (!folder) { return report("models", folder.error().message, kUsage); }
   const models::Store store(*folder);

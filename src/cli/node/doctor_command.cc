@@ -199,11 +199,7 @@ int doctor_command(const CommandLine& line) {
   options.add({"--data", "FOLDER", "The node's data folder; default: the usual one"},
               text_into(data_folder));
   options.add({"--port", "N", "The port of the node's page"}, integer_into(port, 1, UINT16_MAX));
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return report(arguments.error()); }
-  if (!arguments->words.empty()) {
-    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
-  }
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
   Checkup checkup;
   check_helpers(checkup);
   check_folder(checkup, data_folder_or_default(data_folder));

@@ -22,11 +22,7 @@ int forget_command(const CommandLine& line) {
   add_node_flags(options, flags);
   options.add({"--data", "FOLDER", "A further data folder, whose node does not run"},
               text_into(data_folder));
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return report(arguments.error()); }
-  if (!arguments->words.empty()) {
-    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
-  }
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
   std::set<std::string> folders{data_folder};
   if (const Result<std::string> usual = data_folder_or_default("")) { folders.insert(*usual); }
   bool asks_node = !flags.url.empty();

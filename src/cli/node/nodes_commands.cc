@@ -91,11 +91,7 @@ Result<daemon::RunningNode> choose_node(const std::vector<daemon::RunningNode>& 
 
 int ps_command(const CommandLine& line) {
   Options options({"ps", "Lists the nodes that run on this device.", "", "murmur ps"});
-  const Result<Arguments, Stop> arguments = options.parse(line);
-  if (!arguments) { return report(arguments.error()); }
-  if (!arguments->words.empty()) {
-    return report(options.wrong_usage("unexpected argument \"" + arguments->words.front() + "\""));
-  }
+  if (const auto stop = options.parse_flags(line)) { return report(*stop); }
   boost::asio::io_context context;
   const Interrupt interrupt(context);
   Output output(platform::kOutput);

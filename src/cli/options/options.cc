@@ -414,6 +414,13 @@ Result<Arguments, Stop> Options::parse(const std::vector<std::string>& arguments
   return impl_->parse(arguments);
 }
 
+std::optional<Stop> Options::parse_flags(const std::vector<std::string>& arguments) {
+  const Result<Arguments, Stop> parsed = parse(arguments);
+  if (!parsed) { return parsed.error(); }
+  if (parsed->words.empty()) { return std::nullopt; }
+  return wrong_usage("unexpected argument \"" + parsed->words.front() + "\"");
+}
+
 Stop Options::wrong_usage(const std::string& message) const { return impl_->wrong_usage(message); }
 
 std::string value_in(const std::vector<std::string>& arguments, const std::string& flag) {

@@ -69,6 +69,8 @@ class Options {
   /// Sets the values. An error in a file names the file and the line. For an unknown flag, the
   /// error suggests the closest known one.
   [[nodiscard]] Result<Arguments, Stop> parse(const std::vector<std::string>& arguments);
+  /// Does the same for a command that takes no words. Returns nothing if the command may run.
+  [[nodiscard]] std::optional<Stop> parse_flags(const std::vector<std::string>& arguments);
   /// Returns an error for checks of several flags: "murmur serve: " and the message, with exit code
   /// 2. The message must begin with the flag that is wrong.
   [[nodiscard]] Stop wrong_usage(const std::string& message) const;
