@@ -12,13 +12,6 @@
 
 namespace murmur::cli {
 
-/// Where a question runs, and what can end it.
-struct AskPlace {
-  boost::asio::io_context& context;
-  const Interrupt& interrupt;  ///< a signal ends the question
-  const Output& output;        ///< the question also ends when its reader is gone
-};
-
 struct AskFailure {
   std::string message;
   bool unreachable = false;  ///< there was no answer at all

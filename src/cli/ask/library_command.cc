@@ -96,9 +96,9 @@ class LibraryUpdate {
       return kFailed;
     }
     if (done) { done = note_folder(folder); }
-    note_skipped(found.skipped, errors_);
+    note_skipped(found.skipped, here_.errors);
     for (std::size_t i = 0; done && i < found.files.size(); ++i) {
-      if (errors_.is_terminal()) {
+      if (here_.errors.is_terminal()) {
         progress_.show(std::to_string(i) + " of " + std::to_string(found.files.size()) + " files");
       }
       done = update(found.files[i], folder);
@@ -109,7 +109,7 @@ class LibraryUpdate {
       std::error_code error;
       if (!std::filesystem::exists(folder / stale->first, error) && error) { continue; }
       const auto removed = fetch_json(
-          place_, client_,
+          here_.place(), client_,
           with_key({.method = "DELETE", .target = library_target(options_.name, stale->first)},
                    node_));
       if (removed) {
@@ -119,21 +119,21 @@ class LibraryUpdate {
       }
     }
     progress_.end();
-    if (interrupt_.raised()) { return killed_by(interrupt_.signal()); }
+    if (here_.interrupt.raised()) { return killed_by(here_.interrupt.signal()); }
     if (!done) { return report("library", done.error()); }
 
-    output_.write(printable(options_.name) + ": " + std::to_string(sent_) + " new or changed, " +
-                  std::to_string(unchanged_) + " unchanged, " + std::to_string(removed_) +
-                  " removed, " + std::to_string(refused_ + found.skipped.size()) +
-                  " skipped\nask it with: murmur ask --library " + printable(options_.name) +
-                  " QUESTION\n");
+    here_.output.write(
+        printable(options_.name) + ": " + std::to_string(sent_) + " new or changed, " +
+        std::to_string(unchanged_) + " unchanged, " + std::to_string(removed_) + " removed, " +
+        std::to_string(refused_ + found.skipped.size()) +
+        " skipped\nask it with: murmur ask --library " + printable(options_.name) + " QUESTION\n");
     return kDone;
   }
 
  private:
   Result<void, AskFailure> read_stamps() {
-    const auto body =
-        fetch_json(place_, client_, with_key({.target = library_target(options_.name)}, node_));
+    const auto body = fetch_json(here_.place(), client_,
+                                 with_key({.target = library_target(options_.name)}, node_));
     if (!body) { return body.error(); }
     openai::JsonReader json(*body, {.values = body->size()});
     for (const openai::Field& file : json.root()["data"].items(body->size())) {
@@ -165,11 +165,11 @@ class LibraryUpdate {
                                boost::urls::encode(folder.string(), boost::urls::unreserved_chars) +
                                (options_.plan == "local" ? "&local=true" : "");
     const auto response =
-        fetch(place_, client_, with_key({.method = "POST", .target = target}, node_));
+        fetch(here_.place(), client_, with_key({.method = "POST", .target = target}, node_));
     if (!response) { return AskFailure{response.error().message, true}; }
     // A node of release e9b1048e keeps no folders, and answers 400.
     if (response->status == 400 && options_.plan == "local") {
-      errors_.write(
+      here_.errors.write(
           "this node is too old to keep a library local; ask it only with --plan local\n");
     }
     if (response->status > 400) { return AskFailure{refusal_text(*response)}; }
@@ -194,7 +194,7 @@ class LibraryUpdate {
                                          (options_.plan == "local" ? "&local=true" : ""),
                                .headers = {{"Content-Type", "application/octet-stream"}},
                                .body = *std::move(bytes)};
-      const auto response = fetch(place_, client_, with_key(std::move(request), node_));
+      const auto response = fetch(here_.place(), client_, with_key(std::move(request), node_));
       if (!response) { return AskFailure{response.error().message, true}; }
       if (response->status != 200) { refusal = refusal_text(*response); }
       const std::string code = text_at(
@@ -209,7 +209,7 @@ class LibraryUpdate {
     } else {
       progress_.end();
       note_skipped({refusal.find(name) == std::string::npos ? name + ": " + refusal : refusal},
-                   errors_);
+                   here_.errors);
       ++refused_;
     }
     return {};
@@ -217,13 +217,9 @@ class LibraryUpdate {
 
   const LibraryOptions& options_;
   NodeAddress node_;
-  boost::asio::io_context context_;
-  Interrupt interrupt_{context_};
-  Output output_{platform::kOutput};
-  Output errors_{platform::kErrors};
-  ProgressLine progress_{errors_};
-  AskPlace place_{context_, interrupt_, output_};
-  net::HttpClient client_ = client_of(context_, node_, {.silence = kLibraryPatience});
+  CommandContext here_;
+  ProgressLine progress_{here_.errors};
+  net::HttpClient client_ = client_of(here_.context, node_, {.silence = kLibraryPatience});
   std::map<std::string, std::string> stamps_;  // of the library's files that were not met yet
   std::string folder_;                         // of the library; empty: not known
   std::size_t sent_ = 0;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <csignal>
@@ -18,6 +17,7 @@
 #include "api/json/json_writer.h"
 #include "base/text.h"
 #include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
 #include "daemon/settings/data_folder.h"
 #include "daemon/settings/node_config.h"
 #include "models/names.h"
@@ -93,13 +93,11 @@ Result<std::string, int> fetch_for(const std::string& command, const NodeFlags& 
                                    net::HttpRequest request) {
   const Result<NodeAddress> node = node_address(flags);
   if (!node) { return report(command, node.error().message, kUsage); }
-  boost::asio::io_context context;
-  const Interrupt interrupt(context);
-  const Output output(platform::kOutput);
-  net::HttpClient client = client_of(context, *node, {.silence = kOperationPatience});
+  CommandContext here;
+  net::HttpClient client = client_of(here.context, *node, {.silence = kOperationPatience});
   Result<std::string, AskFailure> json =
-      fetch_json({context, interrupt, output}, client, with_key(std::move(request), *node));
-  if (interrupt.raised()) { return killed_by(interrupt.signal()); }
+      fetch_json(here.place(), client, with_key(std::move(request), *node));
+  if (here.interrupt.raised()) { return killed_by(here.interrupt.signal()); }
   if (!json) { return report(command, json.error()); }
   return *std::move(json);
 }
@@ -156,11 +154,9 @@ Likelihood likelihood(const daemon::RunningNode& node, const std::string& device
 void look_around(const std::function<void(AskPlace)>& look) {
   int signal = 0;
   {
-    boost::asio::io_context context;
-    const Interrupt interrupt(context);
-    const Output output(platform::kOutput);
-    look({context, interrupt, output});
-    signal = interrupt.signal();
+    CommandContext here;
+    look(here.place());
+    signal = here.interrupt.signal();
   }
   if (signal != 0) { (void)std::raise(signal); }  // nothing catches it any more
 }

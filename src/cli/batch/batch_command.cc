@@ -101,7 +101,7 @@ class BatchRun {
  public:
   BatchRun(const BatchOptions& options, NodeAddress node)
       : options_(options),
-        client_({command_.context, command_.interrupt, command_.output}, std::move(node),
+        client_(command_.place(), std::move(node),
                 [this](const std::string& line) { view_.say(line); }) {}
 
   int start(BatchInput input) {
@@ -199,7 +199,7 @@ class BatchRun {
     for (Duration time = kBetweenLooksMax / 16; !batch.has_ended();
          time = std::min(2 * time, kBetweenLooksMax)) {
       view_.show(batch);
-      pause({command_.context, command_.interrupt, command_.output}, time);
+      pause(command_.place(), time);
       BatchClient::Reply<BatchStatus> newer = client_.get(batch.id);
       if (!newer) { return failed(newer.error()); }
       batch = *std::move(newer);

@@ -177,13 +177,13 @@ int chat_command(const CommandLine& line) {
 
 int chat(ChatOptions options, const FindNode& find_node) {
   CommandContext here;
-  const AskPlace place{here.context, here.interrupt, here.output};
   const std::vector<std::string> paths = options.file_paths;
   const bool is_typed = platform::is_terminal(platform::kInput);
   if (!is_typed || !here.output.is_terminal()) {
     if (is_typed) { here.errors.write("(each line is a question; Ctrl-D leaves)\n"); }
-    ChatSession session(place, {.answers = here.output, .notes = here.errors, .is_live = false},
-                        find_node, std::move(options));
+    ChatSession session(here.place(),
+                        {.answers = here.output, .notes = here.errors, .is_live = false}, find_node,
+                        std::move(options));
     if (!session.attach(paths)) { return exit_code_without_files(here); }
     return talk_by_lines(here, session);
   }
@@ -192,8 +192,8 @@ int chat(ChatOptions options, const FindNode& find_node) {
                                        folder.empty() ? "" : folder + "/chat_history");
   if (!lines) { return report("chat", lines.error().message, kUsage); }
   Output notes(platform::kOutput);
-  ChatSession session(place, {.answers = here.output, .notes = notes, .is_live = true}, find_node,
-                      std::move(options));
+  ChatSession session(here.place(), {.answers = here.output, .notes = notes, .is_live = true},
+                      find_node, std::move(options));
   if (!session.attach(paths)) { return exit_code_without_files(here); }
   return talk_on_terminal(here, session, **lines);
 }

@@ -1,5 +1,4 @@
 
-#include <boost/asio/io_context.hpp>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -11,6 +10,7 @@
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
 #include "cli/terminal/output.h"
 #include "daemon/settings/data_folder.h"
 #include "platform/file.h"
@@ -150,13 +150,11 @@ int leave_folder(const std::string& path, const std::string& why) {
 }
 
 Result<void, AskFailure> leave_node(const NodeAddress& node, int& signal) {
-  boost::asio::io_context context;
-  const Interrupt interrupt(context);
-  const Output output(platform::kOutput);
-  net::HttpClient client = client_of(context, node, {.silence = kOperationPatience});
+  CommandContext here;
+  net::HttpClient client = client_of(here.context, node, {.silence = kOperationPatience});
   const Result<std::string, AskFailure> answer =
-      fetch_json({context, interrupt, output}, client, with_key(owner_post("/murmur/leave"), node));
-  signal = interrupt.signal();
+      fetch_json(here.place(), client, with_key(owner_post("/murmur/leave"), node));
+  signal = here.interrupt.signal();
   if (!answer) { return answer.error(); }
   return {};
 }

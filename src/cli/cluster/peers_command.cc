@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <ctime>
 #include <map>
@@ -15,6 +14,7 @@
 #include "cli/cluster/peers_text.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/printable_json.h"
@@ -579,17 +579,14 @@ int peers_command(const CommandLine& line) {
   const Result<NodeAddress> node = node_address(options->node);
   if (!node) { return report("peers", node.error().message, kUsage); }
 
-  boost::asio::io_context context;
-  const Interrupt interrupt(context);
-  Output output(platform::kOutput);
-  PeersView view(output, *options);
-  net::HttpClient client = client_of(context, *node);
-  const AskPlace place{context, interrupt, output};
+  CommandContext here;
+  PeersView view(here.output, *options);
+  net::HttpClient client = client_of(here.context, *node);
   PeersLooker looker{*node, client, view};
-  const Result<void, AskFailure> first = look(place, looker);
-  if (first && options->watch) { watch(place, looker); }
-  if (interrupt.raised()) { return killed_by(interrupt.signal()); }
-  if (output.closed()) { return output.exit_code_of_closed(); }
+  const Result<void, AskFailure> first = look(here.place(), looker);
+  if (first && options->watch) { watch(here.place(), looker); }
+  if (here.interrupt.raised()) { return killed_by(here.interrupt.signal()); }
+  if (here.output.closed()) { return here.output.exit_code_of_closed(); }
   return first ? kDone : report("peers", first.error());
 }
 

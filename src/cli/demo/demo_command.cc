@@ -149,8 +149,7 @@ Result<void> ask_first_node(CommandContext& command, const LocalNodes& nodes,
                             const DemoOptions& demo) {
   if (!demo.json) { command.output.write("\n" + without_controls(demo.question.prompt) + "\n\n"); }
   const std::unique_ptr<AnswerView> view = make_view(demo, command);
-  const auto answer = ask_node({command.context, command.interrupt, command.output},
-                               {nodes.endpoint(0)}, demo.question, *view);
+  const auto answer = ask_node(command.place(), {nodes.endpoint(0)}, demo.question, *view);
   if (!answer) { return Error{"node-1: " + answer.error().message}; }
   show(*answer, demo, command.output);
   if (demo.models.empty() && demo.scripts.empty()) { command.errors.write(kToysNotice); }

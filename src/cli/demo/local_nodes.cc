@@ -316,19 +316,19 @@ Result<void> wait_until_ready(CommandContext& command, const LocalNodes& nodes) 
 }
 
 Result<void> wait_until_met(CommandContext& command, const LocalNodes& nodes) {
-  const AskPlace place{command.context, command.interrupt, command.output};
   const Clock::time_point began = Clock::now();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     net::HttpClient client(command.context.get_executor(), nodes.endpoint(i));
     for (bool met = false; !met;) {
-      const auto json = fetch_json(place, client, {.method = "GET", .target = "/murmur/peers"});
+      const auto json =
+          fetch_json(command.place(), client, {.method = "GET", .target = "/murmur/peers"});
       if (command.broken_off()) { return Error{"interrupted"}; }
       if (!json) { return Error{json.error().message}; }
       met = knows_all(*json, nodes.size());
       if (!met && Clock::now() - began > kMeetMax) {
         return Error{"the nodes did not find each other in time"};
       }
-      if (!met) { pause(place, kLookAgain); }
+      if (!met) { pause(command.place(), kLookAgain); }
     }
   }
   return {};

@@ -53,7 +53,7 @@ Result<ArrangeOptions, Stop> parse_arrange(const CommandLine& line) {
 /// Returns false after Ctrl-C.
 bool wait_for_arranger() {
   CommandContext command;
-  pause({command.context, command.interrupt, command.output}, std::chrono::seconds(1));
+  pause(command.place(), std::chrono::seconds(1));
   return !command.broken_off();
 }
 

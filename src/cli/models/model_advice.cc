@@ -56,11 +56,11 @@ std::optional<http::ModelsView> rated_by_node(CommandContext& command, const std
                                               bool may_measure) {
   const Result<NodeAddress> node = node_address({.url = url});
   if (!node) { return std::nullopt; }
-  const AskPlace place{command.context, command.interrupt, command.output};
   net::HttpClient client =
       client_of(command.context, *node, {.connect = kRatingPatience, .silence = kRatingPatience});
   for (int asks = 1;; ++asks) {
-    const auto json = fetch_json(place, client, with_key({.target = "/murmur/models"}, *node));
+    const auto json =
+        fetch_json(command.place(), client, with_key({.target = "/murmur/models"}, *node));
     auto view = json ? http::parse_models_view(*json) : std::nullopt;
     if (!view || view->recommended.empty()) { return std::nullopt; }
     if (!view->measuring || !may_measure || asks == kRatingAsksMax || command.broken_off()) {

@@ -57,8 +57,7 @@ std::vector<std::string> prepare_claude(const Connection& node) {
 /// Returns the node's state afterwards. The error is the exit code, and was reported.
 Result<NodeHealth, int> widen_context(const NodeAddress& node) {
   CommandContext command;
-  const AskPlace place{command.context, command.interrupt, command.output};
-  NodeHealth health = fetch_health(place, node);
+  NodeHealth health = fetch_health(command.place(), node);
   if (health.status.empty()) {
     return report("launch", "no node answers; start one with murmur up, or name it with --node URL",
                   kFailed);
@@ -70,10 +69,10 @@ Result<NodeHealth, int> widen_context(const NodeAddress& node) {
     request.body = R"({"tokens":)" + std::to_string(kAgentContext) + "}";
     net::HttpClient client =
         client_of(command.context, node, {.silence = std::chrono::minutes(15)});
-    const auto widened = fetch_json(place, client, with_key(std::move(request), node));
+    const auto widened = fetch_json(command.place(), client, with_key(std::move(request), node));
     if (command.interrupt.raised()) { return killed_by(command.interrupt.signal()); }
     why_not = widened ? "it was not trained for more" : std::string(widened.error().message);
-    health = fetch_health(place, node);
+    health = fetch_health(command.place(), node);
   }
   if (health.context_tokens < kAgentContext) {
     (void)report("launch",

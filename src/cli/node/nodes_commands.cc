@@ -1,13 +1,13 @@
 #include "cli/node/nodes_commands.h"
 
 #include <algorithm>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <string>
 
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/options/options.h"
+#include "cli/terminal/command_context.h"
 #include "cli/terminal/layout.h"
 #include "cli/terminal/units.h"
 #include "daemon/process/running_nodes.h"
@@ -36,16 +36,14 @@ Result<void> stop_node(const daemon::RunningNode& node) {
 bool make_room(std::uint16_t port) {
   for (const daemon::RunningNode& node : own_nodes()) {
     if (!node.stops_when_idle || !node.url.ends_with(":" + std::to_string(port))) { continue; }
-    boost::asio::io_context context;
-    const Interrupt interrupt(context);
-    Output output(platform::kOutput);
-    const NodeHealth health = health_of({context, interrupt, output}, node);
+    CommandContext here;
+    const NodeHealth health = health_of(here.place(), node);
     // A node that is still loading has a user who waits for it.
     const bool is_idle = health.status == "ok" && health.jobs == 0;
     if (!is_idle) { return false; }
-    output.write("stopping the idle node of murmur run with " +
-                 models::stem_of(models::base_name(node.source)) + ", which has port " +
-                 std::to_string(port) + "\n");
+    here.output.write("stopping the idle node of murmur run with " +
+                      models::stem_of(models::base_name(node.source)) + ", which has port " +
+                      std::to_string(port) + "\n");
     return stop_node(node).has_value();
   }
   return false;
@@ -92,20 +90,17 @@ Result<daemon::RunningNode> choose_node(const std::vector<daemon::RunningNode>& 
 int ps_command(const CommandLine& line) {
   Options options({"ps", "Lists the nodes that run on this device.", "", "murmur ps"});
   if (const auto stop = options.parse_flags(line)) { return report(*stop); }
-  boost::asio::io_context context;
-  const Interrupt interrupt(context);
-  Output output(platform::kOutput);
-  const AskPlace place{context, interrupt, output};
+  CommandContext here;
   Table table({{"model"}, {"address"}, {"context"}, {"runs for"}, {"state"}, {"name"}});
-  for (const daemon::RunningNode& node : nodes_here(place)) {
-    const NodeHealth health = health_of(place, node);
+  for (const daemon::RunningNode& node : nodes_here(here.place())) {
+    const NodeHealth health = health_of(here.place(), node);
     const std::string tokens =
         health.context_tokens > 0 ? std::to_string(health.context_tokens) : "-";
     table.add({model_name(node), node.url, tokens, since_text(node), state_text(node, health),
                health.name});
   }
-  if (interrupt.raised()) { return killed_by(interrupt.signal()); }
-  output.write(table.render(output.table_columns()));
+  if (here.interrupt.raised()) { return killed_by(here.interrupt.signal()); }
+  here.output.write(table.render(here.output.table_columns()));
   return kDone;
 }
 

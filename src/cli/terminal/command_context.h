@@ -33,6 +33,13 @@ class Interrupt {
   std::shared_ptr<State> state_;
 };
 
+/// Where a question runs, and what can end it.
+struct AskPlace {
+  boost::asio::io_context& context;
+  const Interrupt& interrupt;  ///< a signal ends the question
+  const Output& output;        ///< the question also ends when its reader is gone
+};
+
 /// Holds the event loop, the signals and the outputs of a command that waits for something.
 struct CommandContext {
   boost::asio::io_context context;
@@ -40,6 +47,7 @@ struct CommandContext {
   Output output{platform::kOutput};
   Output errors{platform::kErrors};
 
+  [[nodiscard]] AskPlace place() { return {context, interrupt, output}; }
   [[nodiscard]] bool broken_off() const { return interrupt.raised() || output.closed(); }
 };
 
