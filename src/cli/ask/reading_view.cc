@@ -1,6 +1,7 @@
 #include "cli/ask/reading_view.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <chrono>
 
 #include "answers/reading/table/word/translations.h"
@@ -140,17 +141,12 @@ namespace {
 
 /// Breaks a text into indented lines, so that no quotation can pose as a line of ours.
 std::string indented(const std::string& text, std::size_t columns) {
-  constexpr std::string_view kIndent = "    ";
-  const std::size_t room = columns > 2 * kIndent.size() ? columns - kIndent.size() : columns;
+  const std::string indent(4, ' ');
+  const std::size_t room = columns > 2 * indent.size() ? columns - indent.size() : columns;
   WordWrap wrap;
   std::string wrapped = wrap.add(one_line(text), room);
   wrapped += wrap.finish(room);
-  std::string lines(kIndent);
-  for (const char c : wrapped) {
-    lines += c;
-    if (c == '\n') { lines += kIndent; }
-  }
-  return lines + "\n";
+  return indent + boost::replace_all_copy(wrapped, "\n", "\n" + indent) + "\n";
 }
 
 std::string supervisor_line(const moa::Supervision& it) {

@@ -1,6 +1,8 @@
 #include "cli/batch/batch_options.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
+#include <boost/algorithm/string/split.hpp>
 #include <filesystem>
 #include <string_view>
 #include <system_error>
@@ -28,18 +30,12 @@ constexpr const char* kBatchExample =
 
 /// Splits at commas, including those that Chinese and Japanese keyboards type.
 std::vector<std::string> split_labels(std::string text) {
-  const bool has_comma = text.find(',') != std::string::npos;
-  for (const std::string_view comma : {"，", "、"}) {
-    for (std::size_t at = 0; !has_comma && (at = text.find(comma, at)) != std::string::npos;) {
-      text.replace(at, comma.size(), ",");
-    }
+  if (text.find(',') == std::string::npos) {
+    for (const char* const comma : {"，", "、"}) { boost::replace_all(text, comma, ","); }
   }
   std::vector<std::string> labels;
-  for (std::size_t from = 0; from <= text.size();) {
-    const std::size_t end = std::min(text.find(',', from), text.size());
-    labels.emplace_back(trimmed(std::string_view(text).substr(from, end - from)));
-    from = end + 1;
-  }
+  boost::split(labels, text, [](char it) { return it == ','; });
+  for (std::string& label : labels) { label = std::string(trimmed(label)); }
   return labels;
 }
 

@@ -1,5 +1,6 @@
 #include "cli/chat/edited_lines.h"
 
+#include <boost/algorithm/string/replace.hpp>
 #include <cstddef>
 #include <filesystem>
 #include <utility>
@@ -13,18 +14,10 @@
 namespace murmur::cli {
 namespace {
 
-std::string escaped(std::string_view entry) {
-  std::string line;
-  for (const char letter : entry) {
-    if (letter == '\n') {
-      line += "\\n";
-    } else if (letter == '\\') {
-      line += "\\\\";
-    } else {
-      line += letter;
-    }
-  }
-  return line;
+std::string escaped(std::string entry) {
+  boost::replace_all(entry, "\\", "\\\\");
+  boost::replace_all(entry, "\n", "\\n");
+  return entry;
 }
 
 std::string unescaped(std::string_view line) {

@@ -1,6 +1,7 @@
 #include "cli/options/flag_value.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/join.hpp>
 #include <cmath>
 #include <cstdio>
 #include <utility>
@@ -96,8 +97,7 @@ FlagValue list_into(std::vector<std::string>& into) {
 }
 
 FlagValue choice_into(std::string& into, std::vector<std::string> allowed) {
-  std::string listed;
-  for (const std::string& word : allowed) { listed += (listed.empty() ? "" : ", ") + word; }
+  const std::string listed = boost::join(allowed, ", ");
   return {[&into, allowed = std::move(allowed), listed](const std::string& text) -> Result<void> {
             if (std::find(allowed.begin(), allowed.end(), text) == allowed.end()) {
               return Error{"must be one of " + listed};

@@ -2,6 +2,8 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
+#include <boost/algorithm/string/split.hpp>
 #include <cctype>
 #include <cstddef>
 #include <cstdio>
@@ -141,14 +143,8 @@ std::string environment_name(const std::string& long_name) {
 
 /// Splits "a,b" into two parts and "a,,b" into three. Without a separator, returns the whole text.
 std::vector<std::string> split(const std::string& text, char separator) {
-  std::vector<std::string> parts{""};
-  for (const char letter : text) {
-    if (letter == separator && separator != '\0') {
-      parts.emplace_back();
-    } else {
-      parts.back() += letter;
-    }
-  }
+  std::vector<std::string> parts;
+  boost::split(parts, text, [&](char it) { return it == separator && separator != '\0'; });
   return parts;
 }
 
@@ -190,11 +186,7 @@ class HelpFormatter : public CLI::Formatter {
   }
 
   [[nodiscard]] std::string make_footer(const CLI::App* /*app*/) const override {
-    std::string example = "  " + help_.example;
-    for (std::size_t at = example.find('\n'); at != std::string::npos;
-         at = example.find('\n', at + 1)) {
-      example.insert(at + 1, "  ");
-    }
+    const std::string example = "  " + boost::replace_all_copy(help_.example, "\n", "\n  ");
     return "Every flag is also a key of the --config file and an environment variable. For\n"
            "example, murmur serve --queue-mb 64 is the same as queue-mb = 64 or\n"
            "MURMUR_QUEUE_MB=64. The command line overrides the environment, and the environment\n"

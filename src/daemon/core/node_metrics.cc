@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <charconv>
 #include <cmath>
 
@@ -21,18 +22,10 @@ std::string written(double value) {
 }
 
 std::string escaped(std::string_view text, bool in_quotes) {
-  std::string out;
-  for (const char byte : text) {
-    if (byte == '\\') {
-      out += "\\\\";
-    } else if (byte == '\n') {
-      out += "\\n";
-    } else if (byte == '"' && in_quotes) {
-      out += "\\\"";
-    } else {
-      out += byte;
-    }
-  }
+  std::string out(text);
+  boost::replace_all(out, "\\", "\\\\");
+  boost::replace_all(out, "\n", "\\n");
+  if (in_quotes) { boost::replace_all(out, "\"", "\\\""); }
   return out;
 }
 
