@@ -293,9 +293,8 @@ asio::awaitable<Result<void>> StockServer::inspect(asio::any_io_executor executo
   const bool needs_devices = config_.gpu != GpuUse::Off || !config_.rpc_workers.empty();
   if (needs_devices && flags_.has("--list-devices", false)) {
     question.arguments.clear();
-    for (const std::string& worker : config_.rpc_workers) {
-      if (question.arguments.empty()) { question.arguments = {"--rpc", ""}; }
-      question.arguments[1] += (question.arguments[1].empty() ? "" : ",") + worker;
+    if (!config_.rpc_workers.empty()) {
+      question.arguments = {"--rpc", joined_by(config_.rpc_workers, ",")};
     }
     question.arguments.emplace_back("--list-devices");
     const ProgramAnswer listed = co_await ask_program(executor, question);

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
 #include "base/text_decoder.h"
@@ -113,12 +114,9 @@ std::string sha256_from(std::string_view text) {
   if (text.size() == kDigits + 2 && text.front() == '"' && text.back() == '"') {
     text = text.substr(1, kDigits);
   }
-  std::string digits(text);
-  for (char& c : digits) {
-    if (c >= 'A' && c <= 'F') { c = static_cast<char>(c - 'A' + 'a'); }
-    if (!((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'))) { return {}; }
-  }
-  return digits.size() == kDigits ? digits : "";
+  const std::string digits = lowered(text);
+  const bool is_hex = digits.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return is_hex && digits.size() == kDigits ? digits : "";
 }
 
 Sentence refusal(const Hub& hub, const WebHead& head, const std::string& what) {

@@ -33,8 +33,7 @@ constexpr std::string_view kDynamic = "UD-";
 bool is_model_file(std::string_view path) {
   constexpr std::string_view kSuffix = ".gguf";
   const std::string_view file = base_name(path);
-  return file.size() > kSuffix.size() &&
-         is_same_name(file.substr(file.size() - kSuffix.size()), kSuffix);
+  return file.size() > kSuffix.size() && lowered(file).ends_with(kSuffix);
 }
 
 bool has_any(const std::string& stem, std::initializer_list<std::string_view> words) {
@@ -47,12 +46,9 @@ bool has_any(const std::string& stem, std::initializer_list<std::string_view> wo
 /// with that ability has "MTP" inside its name.
 bool is_drafter(std::string_view path) {
   constexpr std::array<std::string_view, 4> kKinds{"mtp", "eagle3", "dflash", "dspark"};
-  const auto begins = [](std::string_view text, std::string_view front) {
-    return is_same_name(text.substr(0, front.size()), front);
-  };
-  return std::any_of(kKinds.begin(), kKinds.end(), [&](std::string_view kind) {
-    return begins(path, std::string(kind) + '/') ||
-           begins(base_name(path), std::string(kind) + '-');
+  return std::ranges::any_of(kKinds, [&](std::string_view kind) {
+    return lowered(path).starts_with(std::string(kind) + '/') ||
+           lowered(base_name(path)).starts_with(std::string(kind) + '-');
   });
 }
 

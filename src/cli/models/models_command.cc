@@ -19,6 +19,7 @@
 #include "cli/terminal/printable_json.h"
 #include "cli/terminal/units.h"
 #include "daemon/settings/data_folder.h"
+#include "engine/launch.h"
 #include "models/advice.h"
 #include "models/arrangement.h"
 #include "models/catalogue.h"
@@ -60,9 +61,7 @@ const http::ModelView* find_rated(const http::ModelsView& view, const std::strin
 }
 
 std::string with_commas(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) { text += (text.empty() ? "" : ", ") + word; }
-  return text;
+  return engine::joined_by(words, ", ");
 }
 
 /// The cells that say how a model would run; empty if that is not known.

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "base/text.h"
 #include "daemon/settings/data_folder.h"
 #include "engine/gguf_check.h"
 #include "engine/gguf_shape.h"
@@ -240,10 +241,8 @@ constexpr std::size_t kKeyBytesMax = 4096;
 Result<std::string> read_key(const std::string& path) {
   auto text = read_private_text_file(path, kKeyBytesMax);
   if (!text) { return text.error(); }
-  constexpr std::string_view kSpace = " \t\r\n";
-  const std::size_t begin = text->find_first_not_of(kSpace);
-  if (begin == std::string::npos) { return Error{path + " is empty"}; }
-  std::string key = text->substr(begin, text->find_last_not_of(kSpace) + 1 - begin);
+  std::string key(trimmed(*text));
+  if (key.empty()) { return Error{path + " is empty"}; }
   const bool is_one_word =
       std::all_of(key.begin(), key.end(), [](char c) { return c > ' ' && c < '\x7f'; });
   if (!is_one_word) { return Error{path + " must contain one key on one line"}; }
@@ -301,9 +300,7 @@ Result<std::string> model_hash(const std::string& path) {
     return Error{"cannot read " + path + ": " +
                  (file.eof() ? "it became shorter while it was read" : std::strerror(errno))};
   }
-  const std::string digest = hash.finish();
-  return Result<std::string>(boost::system::in_place_value,
-                             to_hex(std::string_view(digest).substr(0, kHashBytes)));
+  return {boost::system::in_place_value, to_hex(hash.finish().substr(0, kHashBytes))};
 }
 
 }  // namespace murmur::daemon

@@ -8,6 +8,7 @@
 
 #include "base/say.h"
 #include "daemon/device/engine_host.h"
+#include "daemon/device/model_list.h"
 #include "daemon/settings/data_folder.h"
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
@@ -24,9 +25,7 @@ namespace {
 std::uint32_t offered_mebibytes(const NodeConfig& config) {
   const models::Store store(models_folder(config));
   for (const models::StoredModel& model : store.models()) {
-    std::error_code missing;
-    if (std::filesystem::equivalent(model.path, config.model_path, missing) &&
-        models::shared_manifest(store, model.name)) {
+    if (is_same_file(model.path, config.model_path) && models::shared_manifest(store, model.name)) {
       return static_cast<std::uint32_t>(model.bytes >> 20U) + 1;
     }
   }

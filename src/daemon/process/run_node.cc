@@ -82,6 +82,11 @@ int exit_code_for(const Error& error) {
   return error.kind == Error::Kind::Busy ? kMayStartLater : kCannotStart;
 }
 
+int cannot_start(const Error& error) {
+  std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
+  return kCannotStart;
+}
+
 void log_escape(const char* what) { spdlog::critical("an exception escaped: {}", what); }
 
 /// Fills in `place`, and returns the node's own folder there.
@@ -564,11 +569,6 @@ class NodeProcess {
     co_await server.drained();
   }
 
-  int cannot_start(const Error& error) {
-    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
-    return kCannotStart;
-  }
-
   void give_up(const Error& error, int exit_code = kCannotStart) {
     cannot_start(error);
     exit_code_ = exit_code;
@@ -681,21 +681,17 @@ int run_node(const NodeConfig& config, MakeRoom make_room, FirstPull first_pull,
   NodeConfig named = config;
   asio::io_context io{1};
   std::unique_ptr<Cluster> cluster;
-  const auto say = [](const Error& error) {
-    std::fprintf(stderr, "murmur: %s\n", error.message.text().c_str());
-    return kCannotStart;
-  };
   if (config.cluster.enabled) {
     auto opened = Cluster::open(io.get_executor(), config.cluster, log_escape);
-    if (!opened) { return say(opened.error()); }
+    if (!opened) { return cannot_start(opened.error()); }
     cluster = *std::move(opened);
   }
   if (named.name.empty()) { named.name = cluster ? cluster->usual_name() : default_name(named); }
   set_up_log(named.name, named.log_level);
   auto plan = plan_start(named);
-  if (!plan) { return say(plan.error()); }
+  if (!plan) { return cannot_start(plan.error()); }
   const Result<ScratchFolder> states = open_states(named, plan->states);
-  if (!states && named.keeps_chats) { return say(states.error()); }
+  if (!states && named.keeps_chats) { return cannot_start(states.error()); }
   if (!states) { spdlog::info("prompts are cached only in memory: {}", states.error().message); }
   NodeProcess process(io, named, *std::move(plan), cluster.get(), std::move(make_room), page);
   return process.run(std::move(first_pull));

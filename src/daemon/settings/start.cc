@@ -174,9 +174,7 @@ std::string setting_text(std::optional<Number> number) {
 }
 /// Requires that no item has a comma.
 std::string setting_text(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) { text += (text.empty() ? "" : ",") + item; }
-  return text;
+  return engine::joined_by(items, ",");
 }
 
 void read_setting(std::string_view text, std::string& into) { into = text; }

@@ -1,8 +1,7 @@
 #include "daemon/settings/user_access.h"
 
-#include <boost/asio/ip/address.hpp>
-
 #include "base/text_decoder.h"
+#include "net/endpoint.h"
 #include "platform/text_files.h"
 
 namespace murmur::daemon {
@@ -24,15 +23,11 @@ Result<net::TlsCertificatePtr> read_certificate(const NodeConfig& config) {
                                        {config.tls_key_path, *std::move(key)});
 }
 
-bool is_loopback(const std::string& address) {
-  boost::system::error_code ec;
-  const auto parsed = boost::asio::ip::make_address(address, ec);
-  return ec ? address == "localhost" : parsed.is_loopback();
-}
-
 /// Returns a warning about who can reach the node and read the traffic; empty if nobody else can.
 std::string exposure_warning(const NodeConfig& config) {
-  if (is_loopback(config.listen_address)) { return {}; }
+  if (config.listen_address == "localhost" || net::is_loopback(config.listen_address)) {
+    return {};
+  }
   const bool has_keys = !config.api_key_path.empty();
   const bool is_covered = !config.tls_certificate_path.empty();
   if (has_keys && is_covered) { return {}; }
