@@ -49,8 +49,7 @@ constexpr std::array<TensorType, 35> kTensorTypes = {{
 
 /// Returns a tensor's size in bytes; saturates, because the file's dimensions may be arbitrary.
 std::uint64_t tensor_bytes(std::uint32_t type, std::uint64_t values) {
-  const auto* const found = std::find_if(kTensorTypes.begin(), kTensorTypes.end(),
-                                         [&](const TensorType& t) { return t.id == type; });
+  const auto* const found = std::ranges::find(kTensorTypes, type, &TensorType::id);
   if (found == kTensorTypes.end()) { return 0; }
   std::uint64_t bytes = 0;
   const std::uint64_t blocks = values / found->values_per_block;

@@ -90,8 +90,7 @@ class Shelf {
       for (auto& [index, file] : set.files) { model.files.push_back(std::move(file)); }
       all.push_back(std::move(model));
     }
-    std::stable_sort(all.begin(), all.end(),
-                     [](const HubModel& a, const HubModel& b) { return a.bytes() < b.bytes(); });
+    std::ranges::stable_sort(all, {}, &HubModel::bytes);
     return all;
   }
 
@@ -105,9 +104,7 @@ class Shelf {
 
 /// Returns a name that identifies the model among several: the quant if that is enough.
 std::string short_name(const Listing& listing, const HubModel& model) {
-  const auto same =
-      std::count_if(listing.models.begin(), listing.models.end(),
-                    [&](const HubModel& other) { return other.quant == model.quant; });
+  const auto same = std::ranges::count(listing.models, model.quant, &HubModel::quant);
   return model.quant.empty() || same > 1 ? model.stem : model.quant;
 }
 

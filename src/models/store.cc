@@ -108,8 +108,7 @@ std::vector<File> files_in(const std::string& folder) {
     const std::uint64_t bytes = is_file ? entry->file_size(ec) : 0;
     if (is_file && !ec) { files.push_back({entry->path().filename().string(), bytes}); }
   }
-  std::sort(files.begin(), files.end(),
-            [](const File& a, const File& b) { return a.name < b.name; });
+  std::ranges::sort(files, {}, &File::name);
   return files;
 }
 
@@ -218,8 +217,7 @@ Result<void> Store::keep(const Manifest& manifest) {
   const auto kept = write_private_file(path_of(manifest.name + ".json"), to_json(manifest));
   if (!kept || !before) { return kept; }
   for (const ManifestFile& old : before->files) {
-    const bool stays = std::any_of(manifest.files.begin(), manifest.files.end(),
-                                   [&](const ManifestFile& file) { return file.name == old.name; });
+    const bool stays = std::ranges::count(manifest.files, old.name, &ManifestFile::name) > 0;
     std::error_code ec;
     if (!stays && !fs::remove(path_of(old.name), ec) && ec) {
       return cannot_remove(path_of(old.name), ec);

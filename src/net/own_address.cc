@@ -74,9 +74,7 @@ void order_by_use(std::vector<OwnAddress>& addresses) {
   const auto rank = [](const OwnAddress& it) {
     return std::tuple(is_virtual(it.interface), it.is_tunnel, !it.on_default_route, !it.is_v4);
   };
-  std::stable_sort(
-      addresses.begin(), addresses.end(),
-      [&](const OwnAddress& left, const OwnAddress& right) { return rank(left) < rank(right); });
+  std::ranges::stable_sort(addresses, {}, rank);
 }
 
 std::optional<std::string> address_to_follow(const std::string& current,

@@ -91,10 +91,7 @@ std::string address_toward(std::span<const gossip::Endpoint> expected,
     return std::tuple(contained[it.address], reached[it.address], prefers_v4 && it.is_v4,
                       it.address == current);
   };
-  const auto is_worse = [&](const OwnAddress& left, const OwnAddress& right) {
-    return rank(left) < rank(right);
-  };
-  return std::max_element(networks.begin(), networks.end(), is_worse)->address;
+  return std::ranges::max_element(networks, {}, rank)->address;
 }
 
 namespace {

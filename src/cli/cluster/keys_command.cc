@@ -129,8 +129,7 @@ Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::st
         "the cluster's key was changed while this device was away, so its token would be useless; "
         "run murmur keys token on another device, and murmur join TOKEN with that one here"};
   }
-  const auto self = std::find_if(view.members.begin(), view.members.end(),
-                                 [](const http::PeerView& peer) { return peer.is_self; });
+  const auto self = std::ranges::find(view.members, true, &http::PeerView::is_self);
   const auto identity = daemon::identity_in(data_folder);
   if (!identity) { return identity.error(); }
   if (self == view.members.end() ||

@@ -41,8 +41,7 @@ constexpr std::array kStates{State{"alive", "●", "32"}, State{"suspect", "◐"
 constexpr std::string_view kFaint = "2";
 
 std::size_t place_of(std::string_view state) {
-  const auto* const found = std::find_if(kStates.begin(), kStates.end(),
-                                         [&](const State& it) { return it.name == state; });
+  const auto* const found = std::ranges::find(kStates, state, &State::name);
   return static_cast<std::size_t>(found - kStates.begin());
 }
 
@@ -167,8 +166,7 @@ std::vector<PeerView> in_order(std::vector<PeerView> members, const PeersLook& l
     const std::size_t place = it.state == "suspect" ? place_of("alive") : place_of(it.state);
     return std::tuple(!it.is_self, place, name_in(look, it));
   };
-  std::sort(members.begin(), members.end(),
-            [&](const PeerView& left, const PeerView& right) { return rank(left) < rank(right); });
+  std::ranges::sort(members, {}, rank);
   return members;
 }
 
@@ -177,8 +175,7 @@ std::string headline(const ClusterView& view, const PeersLook& look) {
   const std::string own = self == view.members.end() ? view.self : name_in(look, *self);
   std::string text = "cluster of " + own + ": " + counted(view.members.size(), "member");
   for (const State& state : kStates) {
-    const auto count = std::count_if(view.members.begin(), view.members.end(),
-                                     [&](const PeerView& it) { return it.state == state.name; });
+    const auto count = std::ranges::count(view.members, state.name, &PeerView::state);
     if (count > 0) {
       text += ", " + std::to_string(count) + " " +
               (look.for_programs ? std::string(state.name) : word_for_people(state.name));
@@ -264,8 +261,7 @@ std::vector<std::string> skill_lines(const std::vector<PeerView>& members, const
 }
 
 const PeerView* find(const ClusterView& view, const std::string& name) {
-  const auto found = std::find_if(view.members.begin(), view.members.end(),
-                                  [&](const PeerView& it) { return it.name == name; });
+  const auto found = std::ranges::find(view.members, name, &PeerView::name);
   return found == view.members.end() ? nullptr : &*found;
 }
 
@@ -409,9 +405,9 @@ std::vector<std::string> peers_changes(const ClusterView& before, const ClusterV
     if (std::ranges::count(lent_before, line) == 0) { lines.push_back(one_line(line)); }
   }
   for (const Sentence& trouble : now.troubles) {
-    const auto& known = before.troubles;
-    const bool is_new = std::find(known.begin(), known.end(), trouble) == known.end();
-    if (is_new) { lines.push_back(one_line("! " + trouble)); }
+    if (std::ranges::count(before.troubles, trouble) == 0) {
+      lines.push_back(one_line("! " + trouble));
+    }
   }
   return lines;
 }

@@ -235,8 +235,7 @@ void LocalNodes::on_exit(std::size_t index, const engine::ChildExit& exit) {
 }
 
 std::size_t LocalNodes::ready() const {
-  return static_cast<std::size_t>(
-      std::count_if(nodes_.begin(), nodes_.end(), [](const Node& node) { return node.ready; }));
+  return static_cast<std::size_t>(std::ranges::count(nodes_, true, &Node::ready));
 }
 
 net::Endpoint LocalNodes::endpoint(std::size_t index) const {

@@ -103,9 +103,7 @@ class NodeLending::Impl {
               .is_suspect = member.state == membership::NodeState::Suspect,
           });
         });
-    std::sort(living.begin(), living.end(), [](const LivingMember& a, const LivingMember& b) {
-      return a.member.name < b.member.name;
-    });
+    std::ranges::sort(living, {}, [](const LivingMember& it) { return it.member.name; });
     return living;
   }
 

@@ -95,9 +95,7 @@ std::vector<RunningNode> running_nodes(const std::string& folder) {
   for (const std::string& entry : entries) {
     if (auto node = read_entry(entry)) { nodes.push_back(*std::move(node)); }
   }
-  std::sort(nodes.begin(), nodes.end(), [](const RunningNode& left, const RunningNode& right) {
-    return std::tie(left.since_s, left.pid) < std::tie(right.since_s, right.pid);
-  });
+  std::ranges::sort(nodes, {}, [](const RunningNode& it) { return std::tie(it.since_s, it.pid); });
   return nodes;
 }
 
