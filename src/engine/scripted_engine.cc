@@ -39,10 +39,27 @@ struct ScriptedAnswer {
 };
 
 /// Returns the error for a request that a script cannot answer.
-[[nodiscard]] openai::ApiError not_in_a_script(const std::string& path);
+openai::ApiError not_in_a_script(const std::string& path) {
+  return {.status = 501,
+          .message = path + " needs a model, but this node answers from a script",
+          .type = "not_supported_error",
+          .code = "not_supported"};
+}
+
+bool is_space(char byte) { return byte == ' ' || byte == '\n' || byte == '\t' || byte == '\r'; }
 
 /// Splits a text into words, each with the white space before it.
-[[nodiscard]] std::vector<std::string> split_tokens(const std::string& text);
+std::vector<std::string> split_tokens(const std::string& text) {
+  std::vector<std::string> tokens;
+  auto at = text.begin();
+  while (at != text.end()) {
+    const auto word = std::find_if_not(at, text.end(), is_space);
+    const auto end = std::find_if(word, text.end(), is_space);
+    tokens.emplace_back(at, end);
+    at = end;
+  }
+  return tokens;
+}
 
 constexpr double kTickSeconds = 0.005;
 
@@ -81,27 +98,6 @@ std::uint32_t count_tokens(const prompt::Conversation& messages) {
     tokens += split_tokens(message.content).size();
   }
   return static_cast<std::uint32_t>(tokens);
-}
-
-bool is_space(char byte) { return byte == ' ' || byte == '\n' || byte == '\t' || byte == '\r'; }
-
-openai::ApiError not_in_a_script(const std::string& path) {
-  return {.status = 501,
-          .message = path + " needs a model, but this node answers from a script",
-          .type = "not_supported_error",
-          .code = "not_supported"};
-}
-
-std::vector<std::string> split_tokens(const std::string& text) {
-  std::vector<std::string> tokens;
-  auto at = text.begin();
-  while (at != text.end()) {
-    const auto word = std::find_if_not(at, text.end(), is_space);
-    const auto end = std::find_if(word, text.end(), is_space);
-    tokens.emplace_back(at, end);
-    at = end;
-  }
-  return tokens;
 }
 
 std::size_t ScriptedAnswer::tokens_per_tick() const {

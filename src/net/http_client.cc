@@ -20,17 +20,14 @@
 namespace murmur::net {
 namespace {
 
-/// Returns the bytes of a request. Requires headers without line breaks: they are our own.
-/// The caller sends `more_bytes` of the body after them.
-[[nodiscard]] std::string request_text(const HttpRequest& request, const Endpoint& endpoint,
-                                       std::size_t more_bytes = 0);
-
 void add_header(std::string& text, std::string_view name, std::string_view value) {
   MURMUR_ASSERT(name.find_first_of("\r\n: ") == name.npos);
   MURMUR_ASSERT(value.find_first_of("\r\n") == value.npos);
   text.append(name).append(": ").append(value).append("\r\n");
 }
 
+/// Returns the bytes of a request. Requires headers without line breaks: they are our own.
+/// The caller sends `more_bytes` of the body after them.
 std::string request_text(const HttpRequest& request, const Endpoint& endpoint,
                          std::size_t more_bytes) {
   MURMUR_ASSERT(request.target.starts_with('/'));

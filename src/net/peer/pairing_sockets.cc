@@ -39,19 +39,12 @@ Result<PairingListener> PairingListener::open(const asio::any_io_executor& execu
 }
 
 PairingListener::PairingListener(std::shared_ptr<Sockets> sockets) : sockets_(std::move(sockets)) {}
-PairingListener::~PairingListener() { close(); }
 PairingListener::PairingListener(PairingListener&&) noexcept = default;
-PairingListener& PairingListener::operator=(PairingListener&& other) noexcept {
-  close();
-  sockets_ = std::move(other.sockets_);
-  return *this;
-}
 
-void PairingListener::close() {
+PairingListener::~PairingListener() {
   if (sockets_ == nullptr) { return; }
   close_quietly(sockets_->calls);
   close_quietly(sockets_->answers);
-  sockets_ = nullptr;
 }
 
 struct PairingCaller::Sockets {

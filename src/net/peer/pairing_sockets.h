@@ -28,12 +28,10 @@ class PairingListener {
                                                     const OwnAddress& network, OnCall on_call);
   ~PairingListener();
   PairingListener(PairingListener&&) noexcept;
-  PairingListener& operator=(PairingListener&&) noexcept;
 
  private:
   struct Sockets;
   explicit PairingListener(std::shared_ptr<Sockets> sockets);
-  void close();
 
   std::shared_ptr<Sockets> sockets_;
 };
