@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mime.h"
 #include "base/result.h"
 #include "base/text.h"
 
@@ -86,10 +87,8 @@ class Calculator {
 Row parts_between(std::string_view text, char separator) {
   Row parts;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find(separator), text.size());
-    const std::string_view part = trimmed(text.substr(0, end));
+    const std::string_view part = trimmed(take_before(text, {&separator, 1}));
     if (!part.empty()) { parts.push_back(part); }
-    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return parts;
 }

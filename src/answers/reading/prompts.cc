@@ -8,6 +8,7 @@
 
 #include "answers/language/language.h"
 #include "answers/language/words.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -232,9 +233,7 @@ Job listing(std::string_view request, std::string_view fields) {
 std::vector<std::string> items_of(std::string_view reply) {
   std::vector<std::string> items;
   while (!reply.empty()) {
-    const std::size_t end = std::min(reply.find('\n'), reply.size());
-    std::string_view line = trimmed(reply.substr(0, end));
-    reply.remove_prefix(std::min(end + 1, reply.size()));
+    std::string_view line = trimmed(take_before(reply, "\n"));
     if (!line.starts_with("- ") && !line.starts_with("* ")) { continue; }
     line = trimmed(line.substr(2));
     if (!document::words_in(line).empty() && document::comparable(line) != "none") {

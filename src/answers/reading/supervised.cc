@@ -8,6 +8,7 @@
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
 #include "answers/tuning.h"
+#include "base/mime.h"
 #include "base/say.h"
 #include "base/text.h"
 
@@ -123,8 +124,7 @@ void Supervised::take_jobs() {
   supervision.usage.completion_tokens += reply.usage.completion_tokens;
   jobs_.clear();
   for (std::string_view rest = reply.text; !rest.empty() && jobs_.size() < rules_.jobs_max;) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    const std::string_view line = take_before(rest, "\n");
     const auto is = [&](std::string_view kind) { return line.find(kind) != line.npos; };
     const std::size_t kind =
         std::min({line.find(kFindJob), line.find(kListJob), line.find(kSummaryJob)});
