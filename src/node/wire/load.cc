@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "base/big_endian.h"
 #include "base/numbers.h"
 
 namespace murmur::wire {
@@ -66,17 +67,8 @@ bool take_rho(std::string_view& rest, std::uint64_t& hundredths) {
   return hundredths <= kHundredthsMax;
 }
 
-void put(std::string& out, std::uint64_t value, int bytes) {
-  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) {
-    out += static_cast<char>(static_cast<unsigned char>(value >> static_cast<unsigned>(shift)));
-  }
-}
-
 std::uint64_t get(std::string_view& in, std::size_t bytes) {
-  std::uint64_t value = 0;
-  for (const char byte : in.substr(0, bytes)) {
-    value = (value << 8U) | static_cast<unsigned char>(byte);
-  }
+  const std::uint64_t value = from_big_endian(in.substr(0, bytes));
   in.remove_prefix(bytes);
   return value;
 }
@@ -125,11 +117,11 @@ Result<Load> parse_load_header(std::string_view value) {
 std::string encode_load(const Load& load) {
   const Figures figures = figures_of(load);
   std::string out(1, kLoadVersion);
-  put(out, figures.waiting, 2);
-  put(out, figures.running, 2);
-  put(out, figures.free_slots, 2);
-  put(out, figures.wait_ms, 4);
-  put(out, figures.rho_hundredths, 2);
+  append_big_endian(figures.waiting, 2, out);
+  append_big_endian(figures.running, 2, out);
+  append_big_endian(figures.free_slots, 2, out);
+  append_big_endian(figures.wait_ms, 4, out);
+  append_big_endian(figures.rho_hundredths, 2, out);
   return out;
 }
 
@@ -147,7 +139,7 @@ std::optional<Load> decode_load(std::string_view bytes) {
 
 std::string encode_chats(const std::vector<std::uint32_t>& keys) {
   std::string out;
-  for (const std::uint32_t key : keys) { put(out, key, 4); }
+  for (const std::uint32_t key : keys) { append_big_endian(key, 4, out); }
   return out;
 }
 
