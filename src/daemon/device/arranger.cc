@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/numbers.h"
+#include "base/text.h"
 #include "daemon/device/model_list.h"
 #include "daemon/split/split_planner.h"
 #include "lending/lender.h"
