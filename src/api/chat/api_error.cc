@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <optional>
-#include <vector>
 
 #include "api/backends/engine_event.h"
 #include "api/chat/chat_translation.h"

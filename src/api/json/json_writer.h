@@ -28,7 +28,8 @@ class JsonWriter {
   JsonWriter& value(std::uint64_t number);
   /// Also for std::size_t, which is a type of its own on macOS.
   template <std::unsigned_integral Number>
-  requires(sizeof(Number) >= sizeof(std::uint32_t)) JsonWriter& value(Number number) {
+    requires(sizeof(Number) >= sizeof(std::uint32_t))
+  JsonWriter& value(Number number) {
     return value(std::uint64_t{number});
   }
   JsonWriter& null() { return raw("null"); }
