@@ -15,6 +15,7 @@ endif()
 
 option(MURMUR_BUNDLED_ENGINE "Build llama.cpp into the binary as `murmur engine`" ON)
 option(MURMUR_PORTABLE "Build an engine for each kind of processor, not just for this machine's" OFF)
+set(MURMUR_LEVEL "" CACHE STRING "The engine's processor level, such as avx2; empty: this machine's")
 option(MURMUR_TESTS "Build the tests" ON)
 option(MURMUR_UNITY_BUILD "Compile several files of a module at once: much faster from nothing" OFF)
 option(MURMUR_QUICK_BUILD "Do not optimise the modules that mostly wait: for builds that only run tests" OFF)
