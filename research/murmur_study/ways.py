@@ -31,7 +31,7 @@ METHOD = (
 ALONE = "one device"
 GUESSING = "Murmur, a second device guesses"
 # As docs/research/waiting.md has them for SmolLM3-3B. The study does not repeat that measurement.
-READING_TOGETHER = ["reading together", "50", "0.57", "", "the same model", ""]
+READING_TOGETHER = ["reading together", "50", "0.62", "", "the same model", ""]
 
 
 def mean_in(cell: object) -> float:
@@ -84,7 +84,7 @@ class Figures:
     def guessing(self) -> list[str]:
         rows = self.rows("Speeds and bytes with guesses", GUESSING)
         sent = statistics.fmean(it["bytes_per_token"] for it in rows) / 1000 if rows else math.nan
-        gain = statistics.geometric_mean(it["ratio"] for it in rows) if rows else math.nan
+        gain = statistics.median(it["ratio"] for it in rows) if rows else math.nan
         return ["guessing", shown(sent), shown(1 / gain), "", "the model, or a small one", ""]
 
 

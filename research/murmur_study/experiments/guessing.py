@@ -3,7 +3,7 @@
 import pandas
 
 from murmur_study.records import Records
-from murmur_study.section import Section, intervals, rows_of
+from murmur_study.section import Section, intervals
 from murmur_study.study import Study
 from murmur_study.turns import mean_of_positive
 from testbed.api import Json
@@ -38,13 +38,13 @@ def show(_study: Study, records: Records) -> Section:
     for row in records.having(writer=writer):
         systems.setdefault(row["system"], []).append(row)
     ratios = {name: mean_of_positive(it["ratio"] for it in its) for name, its in systems.items()}
-    section.shown = rows_of(ratios, writer, "speed, relative to one device without guesses")
-    section.figures["Speed of writing"] = intervals(ratios, "times as fast", reference=1)
+    section.figures[f"How fast {writer} writes, against one device without guesses"] = intervals(ratios, "times as fast", reference=1)
     section.tables["Speeds and bytes with guesses"] = pandas.DataFrame(records.rows).drop(
         columns="build"
     )
     section.notes.append(
         "These are recorded answers of `research/writing.py`, with their own build and machine. "
-        "Each device has a whole core. Figures are geometric means, not medians."
+        "Each device has a whole core. The plot has geometric means; the page on writing with "
+        "guesses gives the figures, as medians."
     )
     return section
