@@ -38,7 +38,8 @@ def show(_study: Study, records: Records) -> Section:
     for row in records.having(writer=writer):
         systems.setdefault(row["system"], []).append(row)
     ratios = {name: mean_of_positive(it["ratio"] for it in its) for name, its in systems.items()}
-    section.figures[f"How fast {writer} writes, against one device without guesses"] = intervals(ratios, "times as fast", reference=1)
+    title = f"How fast {writer} writes, against one device without guesses"
+    section.figures[title] = intervals(ratios, "times as fast", reference=1)
     section.tables["Speeds and bytes with guesses"] = pandas.DataFrame(records.rows).drop(
         columns="build"
     )
