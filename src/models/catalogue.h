@@ -71,7 +71,7 @@ void set_catalogue(std::vector<KnownModel> models);
 [[nodiscard]] const KnownModel& known_reranker();
 /// The memory that it takes on top of the node's, measured with texts of 512 tokens. The
 /// embedding model is of its kind, with half its layers.
-inline constexpr std::uint64_t kKnownRerankerBytes = 810'000'000;
+inline constexpr std::uint64_t kKnownRerankerBytes = 300'000'000;
 /// Finds either kind, or the recommended embedding model under the name "embedder",
 /// and ignores case. Returns null if there is no such model.
 [[nodiscard]] const KnownModel* find_known(std::string_view name);

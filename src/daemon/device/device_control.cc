@@ -18,8 +18,8 @@ namespace murmur::daemon {
 namespace {
 
 constexpr auto kListEvery = std::chrono::seconds(5);
-/// The engine's buffers, for a reranker whose memory was not measured.
-constexpr std::uint64_t kRerankerBufferBytes = 300'000'000;
+/// What the engine needs beside the file, as measured with the recommended reranker.
+constexpr std::uint64_t kRerankerBufferBytes = 170'000'000;
 
 }  // namespace
 
@@ -58,8 +58,7 @@ std::vector<http::ModelView> DeviceModels::list_helpers(bool embed) {
       continue;
     }
     has_known = has_known || is_known(model, known);
-    const std::uint64_t memory =
-        is_known(model, known) ? models::kKnownRerankerBytes : model.bytes + kRerankerBufferBytes;
+    const std::uint64_t memory = model.bytes + kRerankerBufferBytes;
     views.push_back({model.name, model.bytes, memory, true, is_same_file(model.path, used)});
   }
   if (!has_known) {
