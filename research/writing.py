@@ -48,10 +48,6 @@ PROMPTS = {
         "Write a Python function that merges overlapping intervals, and explain it.",
         "Beschreibe, wie aus einer Raupe ein Schmetterling wird.",
     ),
-    "sums": (
-        "A baker makes 14 trays of 12 rolls and sells three quarters. How many rolls are left?",
-        "Lena spart 6 Wochen lang je 15 Euro und gibt dann 38 Euro aus. Wie viel bleibt übrig?",
-    ),
     "edits": (
         "Correct the spelling, and give only the text:\n\nDear neighbours, next Saturday we will "
         "clear out the shared celler and paint the stairs. Please label everything that you want "
