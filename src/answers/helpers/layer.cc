@@ -165,6 +165,12 @@ std::vector<TaskPtr> usable_of(std::span<const TaskPtr> proposals) {
   return usable;
 }
 
+bool has_failed_in(std::span<const TaskPtr> proposals, NodeId member) {
+  return std::ranges::any_of(proposals, [&](const TaskPtr& proposal) {
+    return proposal->proposer == member && !proposal->is_open() && !is_usable(*proposal);
+  });
+}
+
 prompt::ProposalsPtr texts_of(std::span<const TaskPtr> proposals) {
   auto texts = std::make_shared<prompt::Proposals>();
   texts->reserve(proposals.size());
@@ -175,9 +181,7 @@ prompt::ProposalsPtr texts_of(std::span<const TaskPtr> proposals) {
 std::optional<Verdict> verdict_of(std::span<const TaskPtr> proposals, const Asked& asked) {
   std::vector<Ballot> ballots;
   for (const TaskPtr& proposal : proposals) {
-    const bool complete = proposal->outcome == ProposalOutcome::Done;
-    ballots.push_back({complete ? std::string_view(proposal->text) : std::string_view(),
-                       proposal->model_key, proposal->proven});
+    ballots.push_back({complete_text(*proposal), proposal->model_key, proposal->proven});
   }
   return weighted_vote(ballots, asked);
 }

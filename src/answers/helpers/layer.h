@@ -108,6 +108,8 @@ class Layers {
 
 /// Returns those that left text for the next step, in the same order.
 [[nodiscard]] std::vector<TaskPtr> usable_of(std::span<const TaskPtr> proposals);
+/// Returns whether a proposal of this member has ended without such text. Others may be open.
+[[nodiscard]] bool has_failed_in(std::span<const TaskPtr> proposals, NodeId member);
 /// Returns their texts as a prompt has them.
 [[nodiscard]] prompt::ProposalsPtr texts_of(std::span<const TaskPtr> proposals);
 /// Returns the result of a weighted vote; those that were cut do not count.

@@ -200,10 +200,8 @@ std::vector<TaskPtr> Poll::ballots() const {
 std::vector<Member> Poll::seats_left(const RunView& run) const {
   std::vector<Member> seats = order_.seats;
   std::erase_if(seats, [&](const Member& member) {
-    const bool has_failed = std::ranges::any_of(tasks_, [&](const TaskPtr& task) {
-      return task->proposer == member.node && !task->is_open() && !is_usable(*task);
-    });
-    return has_failed || !first_of(member.node).votes || !may_reason(member.node);
+    const NodeId node = member.node;
+    return has_failed_in(tasks_, node) || !first_of(node).votes || !may_reason(node);
   });
   const std::size_t most = wants_best(run)
                                ? kTuning.poll.ballots_best

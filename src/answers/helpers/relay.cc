@@ -28,15 +28,14 @@ void continue_text(Task& task, const std::string& text) {
   if (auto& most = task.sampling.max_tokens) { most = *most > written ? *most - written : 1; }
 }
 
-/// Cancels the task at this time. Returns whether it is open.
+}  // namespace
+
 bool waits_until(Instant limit, const TaskPtr& task, CancelReason reason, const RunView& run,
                  Orders& orders) {
   if (run.now >= limit) { orders.cancel(task, reason); }
   if (task->is_open()) { orders.wake_at(limit); }
   return task->is_open();
 }
-
-}  // namespace
 
 TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration starts_within) {
   MURMUR_ASSERT(task.member.has_value());

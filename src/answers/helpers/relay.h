@@ -52,6 +52,10 @@ class Relay {
 /// Returns the rest of a shown task's text as the answer, or the failure that ended it.
 [[nodiscard]] Ending ending_of(const TaskState& writer, AnswerPath path, Sentence reason);
 
+/// Cancels the task at this time. Returns whether it is open.
+[[nodiscard]] bool waits_until(Instant limit, const TaskPtr& task, CancelReason reason,
+                               const RunView& run, Orders& orders);
+
 /// Waits for a shown task of the node's own model that a draft can replace. While the client has
 /// seen nothing of it, a pause of more than the layer deadline ends it as Late. Call it in every
 /// step; it returns true while the task is open.

@@ -10,6 +10,7 @@
 #include <set>
 
 #include "answers/helpers/candidates.h"
+#include "answers/helpers/relay.h"
 #include "answers/language/words.h"
 #include "answers/trust/vote.h"
 #include "answers/tuning.h"
@@ -337,15 +338,11 @@ void SecondOpinion::start(const RunView& run, Orders& orders, const Member& writ
 
 bool SecondOpinion::waits(const RunView& run, Orders& orders, const TaskState& writer) const {
   if (!opinion_ || !opinion_->is_open()) { return false; }
-  const Instant limit = end_of_patience(writer, run);
   const bool has_enough =
       kind_of(run) == Wanted::Fact && opening_of(opinion_->text).size() + 1 < opinion_->text.size();
-  if (writer.outcome != ProposalOutcome::Done || run.now >= limit || has_enough) {
-    orders.cancel(opinion_, CancelReason::Needless);
-    return false;
-  }
-  orders.wake_at(limit);
-  return true;
+  const bool is_wanted = writer.outcome == ProposalOutcome::Done && !has_enough;
+  const Instant limit = is_wanted ? end_of_patience(writer, run) : run.now;
+  return waits_until(limit, opinion_, CancelReason::Needless, run, orders);
 }
 
 Ending SecondOpinion::judged(Ending ending, const RunView& run, const TaskState& writer) const {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "answers/helpers/candidates.h"
+#include "answers/helpers/relay.h"
 #include "answers/language/language.h"
 #include "answers/language/words.h"
 #include "answers/prompt/token_estimate.h"
@@ -361,11 +362,7 @@ bool Consultation::waits(Inquiry& inquiry, const RunView& run, Orders& orders) {
   const Duration wait = std::max(time_believed(run.plan), reading_limit(run.plan, task_));
   const Instant limit =
       attempt_->own ? run.deadline : std::min(run.deadline, attempt_->asked_at + wait);
-  if (attempt_->is_open() && run.now < limit) {
-    orders.wake_at(limit);
-    return true;
-  }
-  orders.cancel(attempt_);
+  if (waits_until(limit, attempt_, CancelReason::Late, run, orders)) { return true; }
   const bool asks_again = allowances_.learn_from(*attempt_);
   if ((has_reply() && !asks_again) || was_too_long(*attempt_) || run.obstacle()) { return false; }
   if (!asks_again && (run.failed_engines.is_suspect() || !inquiry.replace_leader())) {

@@ -196,10 +196,7 @@ class Auto final : public Machine {
     const bool only_own = run.failed_engines.is_suspect();
     std::vector<Member> able = run.cluster.members();
     std::erase_if(able, [&](const Member& member) {
-      if (member.own ? own_text_ != nullptr : only_own) { return true; }
-      return std::ranges::any_of(asked_, [&](const TaskPtr& proposal) {
-        return proposal->proposer == member.node && !is_usable(*proposal);
-      });
+      return (member.own ? own_text_ != nullptr : only_own) || has_failed_in(asked_, member.node);
     });
     return able;
   }

@@ -16,11 +16,7 @@ namespace {
 /// is among them as the last resort.
 std::vector<Member> strongest_after(const std::vector<TaskPtr>& layer, const RunView& run) {
   std::vector<Member> members = run.cluster.members();
-  std::erase_if(members, [&](const Member& member) {
-    return std::ranges::any_of(layer, [&](const TaskPtr& proposal) {
-      return proposal->proposer == member.node && !proposal->is_open() && !is_usable(*proposal);
-    });
-  });
+  std::erase_if(members, [&](const Member& member) { return has_failed_in(layer, member.node); });
   const bool own_works = std::ranges::any_of(members, &Member::own);
   std::vector<Member> best = best_of(candidates_among(std::move(members), run), run, Effort::Best,
                                      kTuning.joining.writers_max);

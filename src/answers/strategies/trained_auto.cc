@@ -20,11 +20,7 @@ namespace {
 /// Returns the answer on which the proposals agree, if they do.
 std::optional<Answer> winner_of_vote(const std::vector<TaskPtr>& proposals, const Asked& asked) {
   std::vector<std::string_view> answers;
-  for (const TaskPtr& voter : proposals) {
-    // A proposal that was cut has no final answer, however short it is.
-    const bool complete = voter->outcome == ProposalOutcome::Done;
-    answers.push_back(complete ? std::string_view(voter->text) : std::string_view());
-  }
+  for (const TaskPtr& voter : proposals) { answers.push_back(complete_text(*voter)); }
   const auto result = plurality(answers, asked);
   if (!result) { return std::nullopt; }
   return as_answer(*proposals[result->winner], AnswerPath::Vote,

@@ -53,4 +53,8 @@ bool is_usable(const ProposalTrace& proposal) {
   }
 }
 
+std::string_view complete_text(const ProposalTrace& proposal) {
+  return proposal.outcome == ProposalOutcome::Done ? std::string_view(proposal.text) : "";
+}
+
 }  // namespace murmur::moa

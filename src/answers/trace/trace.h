@@ -143,5 +143,8 @@ struct RunTrace {
 
 /// Returns whether the proposal left text that the next step may use.
 [[nodiscard]] bool is_usable(const ProposalTrace& proposal);
+/// Returns the text that counts in a vote: none unless the proposal is Done. A proposal that was
+/// cut has no final answer, however short it is.
+[[nodiscard]] std::string_view complete_text(const ProposalTrace& proposal);
 
 }  // namespace murmur::moa

@@ -48,10 +48,7 @@ bool mentions_answer(const std::string& text, const std::string& answer, const A
 std::vector<Opinion> opinions_of(std::span<const ProposalTrace* const> proposals,
                                  const Asked& asked, bool had_room) {
   std::vector<std::string_view> texts;
-  for (const ProposalTrace* proposal : proposals) {
-    const bool complete = proposal->outcome == ProposalOutcome::Done;
-    texts.push_back(complete ? std::string_view(proposal->text) : std::string_view());
-  }
+  for (const ProposalTrace* proposal : proposals) { texts.push_back(complete_text(*proposal)); }
   const std::vector<std::string> answers = final_answers(texts, asked);
   std::vector<Opinion> opinions;
   for (std::size_t i = 0; i < proposals.size(); ++i) {

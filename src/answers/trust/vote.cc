@@ -54,12 +54,10 @@ std::optional<Plurality> plurality(std::span<const std::string_view> answers, co
     Said said{is_open, is_open ? folded(answers[i]) : forms[i]};
     ++groups.try_emplace(std::move(said), Plurality{i, 0}).first->second.votes;
   }
-  const auto fewer = [](const auto& a, const auto& b) { return a.second.votes < b.second.votes; };
-  const auto most = std::max_element(groups.begin(), groups.end(), fewer);
+  const auto votes = [](const auto& group) { return group.second.votes; };
+  const auto most = std::ranges::max_element(groups, {}, votes);
   if (most == groups.end() || most->second.votes < 2) { return std::nullopt; }
-  const auto ties = std::count_if(groups.begin(), groups.end(), [&](const auto& group) {
-    return group.second.votes == most->second.votes;
-  });
+  const auto ties = std::ranges::count(groups, most->second.votes, votes);
   const bool open = most->first.first;
   if (ties > 1 || (!open && closed * 2 <= answers.size())) { return std::nullopt; }
   return most->second;
@@ -125,10 +123,9 @@ void mark_agreement(RunTrace& trace, const Asked& asked, const ProposalTrace* an
   std::optional<std::size_t> chosen;
   for (LayerTrace& layer : trace.layers) {
     for (ProposalTrace& proposal : layer.proposals) {
-      const bool is_complete = proposal.outcome == ProposalOutcome::Done;
       if (&proposal == answer) { chosen = proposals.size(); }
       proposals.push_back(&proposal);
-      texts.push_back(is_complete ? std::string_view(proposal.text) : std::string_view());
+      texts.push_back(complete_text(proposal));
     }
   }
   if (!chosen) { return; }
@@ -154,10 +151,8 @@ std::optional<std::size_t> repeated(std::string_view reply, const prompt::Propos
   const auto said = final_answer(reply);
   const auto same_text = [&](const std::string& one) { return trimmed(one) == text; };
   const auto same_answer = [&](const std::string& one) { return final_answer(one) == said; };
-  auto found = std::find_if(offered.begin(), offered.end(), same_text);
-  if (found == offered.end() && said) {
-    found = std::find_if(offered.begin(), offered.end(), same_answer);
-  }
+  auto found = std::ranges::find_if(offered, same_text);
+  if (found == offered.end() && said) { found = std::ranges::find_if(offered, same_answer); }
   if (found == offered.end()) { return std::nullopt; }
   return static_cast<std::size_t>(found - offered.begin());
 }
