@@ -18,10 +18,12 @@ using Scores = std::map<Topic, Score>;
 constexpr std::size_t kNewcomer = SIZE_MAX - 1;
 constexpr std::size_t kOtherNewcomer = SIZE_MAX - 2;
 
-template <class Value>
-Value value_for(const std::map<Topic, Value>& values, Topic topic) {
-  const auto found = values.find(topic);
-  return found == values.end() ? Value{} : found->second;
+/// Returns an empty value for a key that the map lacks.
+template <class Key, class Value>
+const Value& value_for(const std::map<Key, Value>& values, const Key& key) {
+  static const Value kNone{};
+  const auto found = values.find(key);
+  return found == values.end() ? kNone : found->second;
 }
 
 Score total_of(const Scores& scores) {
@@ -104,12 +106,11 @@ void Reliability::record_exam(const Source& source, Topic topic, bool is_right, 
 }
 
 void Reliability::record_answer(const Source& source, Topic topic) {
-  const auto found = results_.find(source);
-  if (found == results_.end()) { return; }
-  const Score verdicts = value_for(found->second.verdicts, topic);
+  const Results& results = value_for(results_, source);
+  const Score verdicts = value_for(results.verdicts, topic);
   const std::uint32_t needed =
       (verdicts.answers - verdicts.right) * kTuning.learning.answers_to_forgive;
-  if (value_for(found->second.since_wrong, topic).answers >= needed) { return; }
+  if (value_for(results.since_wrong, topic).answers >= needed) { return; }
   results_of(source).since_wrong[topic] += {0, 1};
   learn();
 }
@@ -257,17 +258,21 @@ void Reliability::add_caution(const Source& source, const Source& own, Topic top
       own.parameters > 0 || source.parameters == 0 || claim_of(own) != Claim::Open;
   skill.caution = learning.caution_deviations * doubt;
   if (sizes_compare) { skill.caution = std::min(skill.caution, learning.caution_max); }
-  if (first_round_done(exam_of_model(source)) == 1 && first_round_done(exam_of_model(own)) == 1) {
+  if (first_round_done(testimony_of(source).exam) == 1 &&
+      first_round_done(testimony_of(own).exam) == 1) {
     skill.caution = 0;
   }
 }
 
+/// Returns whether the exam or the user speaks against what a member's size or rank promises.
+bool Reliability::is_discredited(const Source& source, Topic topic) const {
+  const Score verdicts = value_for(testimony_of(source).verdicts, topic);
+  return impostors_.contains(source) || fails_for_its_size(source) ||
+         verdicts.right < verdicts.answers;
+}
+
 bool Reliability::rank_decides(const Source& better, const Source& worse, Topic topic) const {
-  if (impostors_.contains(better) || fails_for_its_size(better)) { return false; }
-  if (const auto found = numbers_.find(key_of(better)); found != numbers_.end()) {
-    const Score verdicts = value_for(voters_[found->second].verdicts, topic);
-    if (verdicts.right < verdicts.answers) { return false; }
-  }
+  if (is_discredited(better, topic)) { return false; }
   const std::optional<Lead> upset = lead(worse, better, topic);
   return upset && (claim_of(better) == Claim::Open || claim_of(worse) == Claim::Open ||
                    upset->size < kTuning.learning.ranked_deviations * upset->doubt);
@@ -275,16 +280,17 @@ bool Reliability::rank_decides(const Source& better, const Source& worse, Topic 
 
 bool Reliability::gains_by_thinking(const Source& source, Wanted kind) const {
   const Source thinking = while_thinking(source);
-  if (value_for(exam_of_model(thinking), {kind}).answers < kTuning.exam.thinking_questions) {
+  if (value_for(testimony_of(thinking).exam, {kind}).answers < kTuning.exam.thinking_questions) {
     return false;
   }
   const Lead gain = lead(thinking, source, {kind}).value_or(Lead{});
   return gain.size > kTuning.exam.thinking_deviations * gain.doubt;
 }
 
-Scores Reliability::exam_of_model(const Source& source) const {
+const Testimony& Reliability::testimony_of(const Source& source) const {
+  static const Testimony kNone;
   const auto found = numbers_.find(key_of(source));
-  return found == numbers_.end() ? Scores() : voters_[found->second].exam;
+  return found == numbers_.end() ? kNone : voters_[found->second];
 }
 
 double Reliability::accuracy_in_exam(const Source& source, Topic topic) const {
@@ -298,18 +304,17 @@ std::optional<Lead> Reliability::lead(const Source& one, const Source& other, To
 
 Claim Reliability::claim_of(const Source& source) const {
   if (impostors_.contains(source)) { return Claim::Refuted; }
-  const auto found = results_.find(source);
-  if (found == results_.end() || first_round_done(found->second.exam) < 1) { return Claim::Open; }
+  if (first_round_done(value_for(results_, source).exam) < 1) { return Claim::Open; }
   const bool promises_much = expected_accuracy(source.parameters) > 0.5;
   return promises_much && fails_for_its_size(source) ? Claim::Refuted : Claim::Upheld;
 }
 
 bool Reliability::fails_for_its_size(const Source& source) const {
-  const auto found = results_.find(source);
-  if (found == results_.end() || first_round_done(found->second.exam) < 1) { return false; }
+  const Scores& exam = value_for(results_, source).exam;
+  if (first_round_done(exam) < 1) { return false; }
   // Only English counts: a large model need not know every language.
   Score english;
-  for (const Wanted kind : kKinds) { english += value_for(found->second.exam, {kind}); }
+  for (const Wanted kind : kKinds) { english += value_for(exam, {kind}); }
   const double promised = expected_accuracy(source.parameters);
   return english.right < kTuning.exam.promise_kept * promised * english.answers;
 }
@@ -317,26 +322,19 @@ bool Reliability::fails_for_its_size(const Source& source) const {
 bool Reliability::size_decides(const Source& larger, const Source& smaller, Topic topic) const {
   const double least = kTuning.learning.clearly_larger * static_cast<double>(smaller.parameters);
   if (least == 0 || static_cast<double>(larger.parameters) < least) { return false; }
-  if (impostors_.contains(larger) || fails_for_its_size(larger)) { return false; }
-  bool is_exam_over = true;
-  for (const Source* source : {&larger, &smaller}) {
-    const auto found = numbers_.find(key_of(*source));
-    if (found == numbers_.end()) { return true; }
-    const Testimony& voter = voters_[found->second];
-    const Score verdicts = value_for(voter.verdicts, topic);
-    if (source == &larger && verdicts.right < verdicts.answers) { return false; }
-    is_exam_over =
-        is_exam_over && value_for(voter.exam, topic).answers >= kTuning.exam.questions_max;
-  }
+  if (is_discredited(larger, topic)) { return false; }
+  if (!numbers_.contains(key_of(larger)) || !numbers_.contains(key_of(smaller))) { return true; }
+  const bool is_exam_over = std::ranges::all_of(std::array{&larger, &smaller}, [&](auto* source) {
+    return value_for(testimony_of(*source).exam, topic).answers >= kTuning.exam.questions_max;
+  });
   const std::optional<Lead> upset = lead(smaller, larger, topic);
   return !is_exam_over && upset && upset->size < kTuning.exam.clear_deviations * upset->doubt;
 }
 
 Score Reliability::exam_of(const Source& source, Topic topic) const {
-  const auto found = results_.find(source);
-  if (found == results_.end()) { return {}; }
-  Score score = value_for(found->second.exam, topic);
-  return score += value_for(found->second.open_round, topic);
+  const Results& results = value_for(results_, source);
+  Score score = value_for(results.exam, topic);
+  return score += value_for(results.open_round, topic);
 }
 
 std::set<document::Script> Reliability::scripts_examined() const {
@@ -349,13 +347,6 @@ std::set<document::Script> Reliability::scripts_examined() const {
 
 std::vector<Opinion> RepeatFilter::apply(const Asked& asked, std::vector<Opinion> opinions) {
   if (opinions.size() < 2) { return opinions; }
-  if (!remember(asked, opinions)) {
-    for (Opinion& opinion : opinions) { opinion.answer.clear(); }
-  }
-  return opinions;
-}
-
-bool RepeatFilter::remember(const Asked& asked, const std::vector<Opinion>& opinions) {
   std::set<std::string> members;
   for (const auto& [source, answer] : opinions) {
     members.insert(source.node + '\t' + source.model);
@@ -363,10 +354,13 @@ bool RepeatFilter::remember(const Asked& asked, const std::vector<Opinion>& opin
   TraceHash hash;
   hash.add(asked.words);
   for (const std::string& member : members) { hash.add(member); }
-  if (std::ranges::count(questions_, hash.value()) > 0) { return false; }
-  questions_.push_back(hash.value());
-  if (questions_.size() > Reliability::kQuestionsMax) { questions_.pop_front(); }
-  return true;
+  if (std::ranges::count(questions_, hash.value()) > 0) {
+    for (Opinion& opinion : opinions) { opinion.answer.clear(); }
+  } else {
+    questions_.push_back(hash.value());
+    if (questions_.size() > Reliability::kQuestionsMax) { questions_.pop_front(); }
+  }
+  return opinions;
 }
 
 }  // namespace murmur::moa

@@ -97,7 +97,8 @@ class Reliability {
   [[nodiscard]] bool fails_for_its_size(const Source& source) const;
   void add_caution(const Source& source, const Source& own, Topic topic, Skill& skill) const;
   [[nodiscard]] bool gains_by_thinking(const Source& source, Wanted kind) const;
-  [[nodiscard]] std::map<Topic, Score> exam_of_model(const Source& source) const;
+  [[nodiscard]] bool is_discredited(const Source& source, Topic topic) const;
+  [[nodiscard]] const Testimony& testimony_of(const Source& source) const;
   [[nodiscard]] Source key_of(const Source& source) const;
   [[nodiscard]] Estimate::Voter voter_of(const Source& source, std::size_t if_new) const;
 
@@ -124,9 +125,6 @@ class RepeatFilter {
   [[nodiscard]] std::vector<Opinion> apply(const Asked& asked, std::vector<Opinion> opinions);
 
  private:
-  /// Remembers a question. Returns whether it is new for these members.
-  bool remember(const Asked& asked, const std::vector<Opinion>& opinions);
-
   std::deque<std::uint64_t> questions_;  // hashes of the newest Reliability::kQuestionsMax
 };
 
