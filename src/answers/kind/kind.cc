@@ -199,28 +199,20 @@ bool is_longer_than_page(std::u32string_view text) {
 
 // --- LaTeX and quotations
 
-using Delimiters = std::pair<std::u32string_view, std::u32string_view>;
-
-/// Returns the length of the piece with which a text starts, or 0.
-template <std::size_t N>
-std::size_t delimited_length(std::u32string_view text, const std::array<Delimiters, N>& kinds) {
-  for (const auto& [open, close] : kinds) {
-    if (!text.starts_with(open)) { continue; }
-    const std::size_t end = text.find(close, open.size());
-    if (end != std::string::npos) { return end + close.size(); }
-  }
-  return 0;
-}
-
 /// Returns the length of the LaTeX with which a text starts, or 0. Pandoc's rule for single dollar
 /// signs tells it from two prices.
 std::size_t latex_length(std::u32string_view text) {
+  using Delimiters = std::pair<std::u32string_view, std::u32string_view>;
   constexpr std::array<Delimiters, 5> kLatex{{{U"$$", U"$$"},
                                               {U"\\(", U"\\)"},
                                               {U"\\[", U"\\]"},
                                               {U"\\begin{align", U"\\end{align"},
                                               {U"[asy]", U"[/asy]"}}};
-  if (const std::size_t length = delimited_length(text, kLatex); length > 0) { return length; }
+  for (const auto& [open, close] : kLatex) {
+    if (!text.starts_with(open)) { continue; }
+    const std::size_t end = text.find(close, open.size());
+    if (end != std::string::npos) { return end + close.size(); }
+  }
   const std::size_t end = text[0] == U'$' ? text.find(U'$', 1) : std::string::npos;
   if (end == std::string::npos) { return 0; }
   const Padded padded(text);

@@ -45,23 +45,17 @@ void add_letters(TraceHash& hash, std::u32string_view letters) {
   hash.add(0U);
 }
 
-void add_unit(std::u32string_view unit, FeatureSort sort, std::vector<Feature>& features) {
+Feature feature_of(FeatureSort sort, std::initializer_list<std::u32string_view> parts) {
   TraceHash hash = hash_for(sort);
-  add_letters(hash, unit);
-  features.push_back(feature_from(hash));
+  for (const std::u32string_view part : parts) { add_letters(hash, part); }
+  return feature_from(hash);
 }
 
 /// Adds the starts and ends of a word. They stand for its stem and its inflection.
 void add_affixes(std::u32string_view word, FeatureSort sort, std::vector<Feature>& features) {
-  const auto add = [&](std::u32string_view start, std::u32string_view end) {
-    TraceHash hash = hash_for(sort);
-    add_letters(hash, start);
-    add_letters(hash, end);
-    features.push_back(feature_from(hash));
-  };
   for (std::size_t length = 3; length <= 5 && length <= word.size(); ++length) {
-    add(word.substr(0, length), {});
-    add({}, word.substr(word.size() + 1 - length));
+    features.push_back(feature_of(sort, {word.substr(0, length), U""}));
+    features.push_back(feature_of(sort, {U"", word.substr(word.size() + 1 - length)}));
   }
 }
 
@@ -108,8 +102,8 @@ std::vector<Feature> features_of(const std::vector<std::u32string>& units) {
   // Most languages put the words that ask near one end of the sentence.
   constexpr std::size_t kEdgeUnits = 3;
   for (std::size_t i = 0; i < std::min(kEdgeUnits, units.size()); ++i) {
-    add_unit(units[i], FeatureSort::Early, features);
-    add_unit(units[units.size() - 1 - i], FeatureSort::Late, features);
+    features.push_back(feature_of(FeatureSort::Early, {units[i]}));
+    features.push_back(feature_of(FeatureSort::Late, {units[units.size() - 1 - i]}));
   }
   add_affixes(units.front(), FeatureSort::First, features);
   add_affixes(units.back(), FeatureSort::Last, features);

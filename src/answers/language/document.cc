@@ -242,7 +242,7 @@ std::uint32_t Collection::part_of(std::uint32_t passage) const {
 
 Range Collection::passages_of_part(std::uint32_t part) const {
   const std::size_t file = last_within(first_part_, part);
-  const Part& own = files_[file].document->parts[part - first_part_[file]];
+  const Range own = files_[file].document->parts[part - first_part_[file]];
   return {first_passage_[file] + own.first, first_passage_[file] + own.end};
 }
 

@@ -85,10 +85,12 @@ struct Passage {
   std::uint32_t part = 0;
 };
 
-/// Consecutive passages: the unit that a member reads, and that the user sees counted.
-struct Part {
-  std::uint32_t first = 0;  ///< its first passage
-  std::uint32_t end = 0;    ///< the passage after its last one
+/// Consecutive passages or parts of a document or a collection, by their numbers.
+struct Range {
+  std::uint32_t first = 0;
+  std::uint32_t end = 0;  ///< the one after its last
+
+  friend auto operator<=>(const Range&, const Range&) = default;
 };
 
 /// A word without its case and its ending, as a hash.
@@ -124,7 +126,8 @@ struct Document {
   std::uint64_t hash = 0;  ///< of the text
   std::uint64_t tokens = 0;
   std::vector<Passage> passages;  ///< in order; only white space lies between them
-  std::vector<Part> parts;
+  /// Consecutive passages: the unit that a member reads, and that the user sees counted.
+  std::vector<Range> parts;
   std::vector<Posting> postings;  ///< sorted
   /// The node that holds the document fills these as time passes, so no run reads them. Null: it
   /// gets none.
@@ -149,14 +152,6 @@ struct Named {
   Sentence place = {};  ///< such as "page 17", if the document is only that much of the file
   /// For each passage, how close its meaning is to the question (vectors.h). May be null.
   std::shared_ptr<const std::vector<float>> closeness = nullptr;
-};
-
-/// Consecutive passages or parts of a collection, by their numbers.
-struct Range {
-  std::uint32_t first = 0;
-  std::uint32_t end = 0;
-
-  friend auto operator<=>(const Range&, const Range&) = default;
 };
 
 /// A place as people name it.

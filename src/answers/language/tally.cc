@@ -116,14 +116,11 @@ void WordCounts::add(const Collection& collection, std::uint32_t passage) {
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> WordCounts::top(std::size_t count) const {
-  std::vector<std::pair<std::string, std::uint64_t>> most;
-  for (const auto& [word, times] : counts_) {
-    const auto place = std::ranges::partition_point(
-        most, [least = times](const auto& it) { return it.second >= least; });
-    if (static_cast<std::size_t>(place - most.begin()) >= count) { continue; }
-    most.emplace(place, word, times);
-    most.resize(std::min(most.size(), count));
-  }
+  std::vector<std::pair<std::string, std::uint64_t>> most(std::min(count, counts_.size()));
+  const auto comes_first = [](const auto& a, const auto& b) {
+    return a.second != b.second ? a.second > b.second : a.first < b.first;
+  };
+  std::partial_sort_copy(counts_.begin(), counts_.end(), most.begin(), most.end(), comes_first);
   return most;
 }
 

@@ -15,6 +15,7 @@
 #include <numeric>
 #include <optional>
 
+#include "answers/language/characters.h"
 #include "answers/language/sentences.h"
 #include "base/hash.h"
 #include "base/result.h"
@@ -141,12 +142,9 @@ std::vector<Span> sentences_in(std::string_view text) {
     }
   }
   std::vector<Span> sentences;
-  const auto is_blank = [&](std::uint32_t at) {
-    return text[at] == ' ' || text[at] == '\n' || text[at] == '\t' || text[at] == '\r';
-  };
   split(*breaks_by<icu::BreakIterator::createSentenceInstance>(), unwrapped, [&](Span span, int) {
-    while (span.begin < span.end && is_blank(span.begin)) { ++span.begin; }
-    while (span.begin < span.end && is_blank(span.end - 1)) { --span.end; }
+    while (span.begin < span.end && moa::is_space(text[span.begin])) { ++span.begin; }
+    while (span.begin < span.end && moa::is_space(text[span.end - 1])) { --span.end; }
     if (span.begin == span.end) { return; }
     const bool goes_on = !sentences.empty() && sentences.back().end + 1 == span.begin &&
                          unwrapped[span.begin - 1] == ' ' && text[span.begin - 2] == '.' &&

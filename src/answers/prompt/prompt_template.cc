@@ -62,16 +62,15 @@ struct Substitution {
 };
 
 /// Replaces tags in one pass, so that an inserted text is never scanned for tags itself.
-template <std::size_t n>
 void append_expanded(std::string& out, std::string_view pattern,
-                     const std::array<Substitution, n>& substitutions) {
+                     std::initializer_list<Substitution> substitutions) {
   while (!pattern.empty()) {
     const std::size_t brace = pattern.find("{{");
     out += pattern.substr(0, brace);
     if (brace == std::string_view::npos) { return; }
     pattern.remove_prefix(brace);
-    const auto match = std::find_if(substitutions.begin(), substitutions.end(),
-                                    [&](const auto& s) { return pattern.starts_with(s.tag); });
+    const auto is_next = [&](const Substitution& it) { return pattern.starts_with(it.tag); };
+    const Substitution* const match = std::ranges::find_if(substitutions, is_next);
     MURMUR_ASSERT(match != substitutions.end());  // parse() let only known tags through
     out += match->value;
     pattern.remove_prefix(match->tag.size());
@@ -136,14 +135,13 @@ SelectionMode PromptTemplate::selection_mode() const {
 std::string PromptTemplate::render_through(std::string_view question, const Proposals& proposals,
                                            std::string_view last) const {
   std::string out;
-  append_expanded(out, before_, std::array{Substitution{kQuestion, question}});
+  append_expanded(out, before_, {{kQuestion, question}});
   for (std::size_t i = 0; i < proposals.size(); ++i) {
     const std::string index = std::to_string(i + 1);
     const bool is_led = proposals[i].size() <= kBareBytesMax && question.size() <= kLeadInBytesMax;
     const std::string lead_in = is_led ? std::string(question) + "\n" : "";
     append_expanded(out, i + 1 < proposals.size() ? each_ : last,
-                    std::array{Substitution{kIndex, index}, Substitution{kLeadIn, lead_in},
-                               Substitution{kText, proposals[i]}});
+                    {{kIndex, index}, {kLeadIn, lead_in}, {kText, proposals[i]}});
   }
   return out;
 }
@@ -158,8 +156,7 @@ std::string PromptTemplate::render(std::string_view question, const Proposals& p
   std::string out = render_through(question, proposals, each_);
   const bool again = before_.find(kQuestion) != std::string::npos;
   const bool repeat = !again || question.size() <= kRepeatedBytesMax;
-  append_expanded(out, after_,
-                  std::array{Substitution{kQuestion, repeat ? question : kInsteadOfRepeating}});
+  append_expanded(out, after_, {{kQuestion, repeat ? question : kInsteadOfRepeating}});
   return out;
 }
 
@@ -188,18 +185,6 @@ Conversation render(const Prompt& prompt, const PromptTemplates& templates) {
   return messages;
 }
 
-namespace {
-
-std::vector<std::size_t> shortest_first(std::span<const std::uint32_t> sizes) {
-  std::vector<std::size_t> order(sizes.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::stable_sort(order.begin(), order.end(),
-                   [&](std::size_t a, std::size_t b) { return sizes[a] < sizes[b]; });
-  return order;
-}
-
-}  // namespace
-
 Fit fit(const PartSizes& sizes, const ContextBudget& budget) {
   Fit result;
   result.allowances.resize(sizes.proposal_tokens.size());
@@ -212,7 +197,10 @@ Fit fit(const PartSizes& sizes, const ContextBudget& budget) {
   const std::uint32_t answer = std::min(budget.answer_tokens, left / 2);
   std::uint32_t available = left - std::max(answer, kAnswerTokensMin);
   auto waiting = static_cast<std::uint32_t>(sizes.proposal_tokens.size());
-  for (const std::size_t index : shortest_first(sizes.proposal_tokens)) {
+  std::vector<std::size_t> shortest_first(waiting);
+  std::iota(shortest_first.begin(), shortest_first.end(), std::size_t{0});
+  std::ranges::stable_sort(shortest_first, {}, [&](auto i) { return sizes.proposal_tokens[i]; });
+  for (const std::size_t index : shortest_first) {
     const std::uint32_t wanted = sizes.proposal_tokens[index];
     const std::uint32_t given = std::min(wanted, available / waiting);
     result.allowances[index] = given;

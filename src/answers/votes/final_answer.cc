@@ -37,17 +37,10 @@ std::string_view without_opener(std::string_view text) {
 /// Returns whether a part of an answer only repeats its question.
 bool repeats(std::string_view part, const Asked& asked) {
   constexpr std::string_view kAnywhere = " the a an of in s ";
-  const std::string words = words_of(part);
-  for (std::size_t at = 0; at + 1 < words.size();) {
-    const std::size_t end = words.find(' ', at + 1);
-    const std::string_view word = std::string_view(words).substr(at, end + 1 - at);
-    if (asked.words.find(word) == std::string::npos &&
-        kAnywhere.find(word) == std::string_view::npos) {
-      return false;
-    }
-    at = end;
-  }
-  return true;
+  return std::ranges::all_of(split_words(part), [&](std::string_view it) {
+    const std::string word = " " + simplified(it) + " ";
+    return asked.words.find(word) != word.npos || kAnywhere.find(word) != word.npos;
+  });
 }
 
 /// Returns what a sentence adds to its question. In doubt, that is all of it: "he is late" differs
@@ -243,13 +236,11 @@ std::optional<std::string> unmarked(std::string_view cased, const Setting& setti
   const std::string_view first = first_sentence(whole);
   if (first.size() == whole.size() && has_letters && !as_option(first) &&
       !as_options(first, asked.options)) {
-    if (auto option = concluded_option(without_punctuation(cased), asked.options)) {
-      return option;
+    const std::string_view sentence = without_punctuation(cased);
+    if (auto option = concluded_option(sentence, asked.options)) { return option; }
+    if (!last_option(first) && !setting.is_english()) {
+      if (auto option = lone_option(sentence, asked.options)) { return option; }
     }
-  }
-  if (first.size() == whole.size() && has_letters && !as_option(first) && !last_option(first) &&
-      !as_options(first, asked.options) && !setting.is_english()) {
-    if (auto option = lone_option(without_punctuation(cased), asked.options)) { return option; }
   }
   if (first.size() == whole.size() || asked.yes_or_no) {
     if (auto form = form_of(first, setting)) { return form; }

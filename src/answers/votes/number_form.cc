@@ -21,17 +21,12 @@ constexpr std::string_view kDigits = "0123456789";
 
 /// Reads digits with optional sign and decimals, and returns their shortest form.
 std::optional<std::string> as_decimal(std::string_view text) {
-  std::string digits;
-  std::size_t points = 0;
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) { text.remove_prefix(1); }
-  for (const char c : text) {
-    if (!is_digit(c) && c != '.') { return std::nullopt; }
-    points += c == '.' ? 1U : 0U;
-    digits += c;
-  }
-  if (points > 1 || digits.size() == points) { return std::nullopt; }
-  digits = document::shortest_decimal(std::move(digits));
+  if (text.find_first_not_of("0123456789.") != text.npos) { return std::nullopt; }
+  const auto points = std::ranges::count(text, '.');
+  if (points > 1 || std::ssize(text) == points) { return std::nullopt; }
+  const std::string digits = document::shortest_decimal(std::string(text));
   return (negative && digits != "0" ? "-" : "") + digits;
 }
 
