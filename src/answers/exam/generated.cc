@@ -44,15 +44,6 @@ Deck deck_of_shapes(const DeckSpec& spec, std::string_view shapes, std::string_v
   return deck;
 }
 
-}  // namespace
-}  // namespace murmur::moa::exam
-
-namespace murmur::moa {
-
-static_assert(kTuning.exam.round == kExamLevels);
-namespace exam {
-namespace {
-
 const Language* language_in(document::Script script) {
   switch (script) {
     case document::Script::Latin: return &kEnglish;
@@ -87,30 +78,6 @@ Deck deck_of(Wanted kind, const DeckSpec& spec) {
   }
   return {};
 }
-
-}  // namespace
-}  // namespace exam
-
-ExamQuestions generated_questions(std::uint64_t seed) {
-  return [seed](Topic topic, std::uint32_t number) -> std::optional<ExamQuestion> {
-    const exam::Language* language = exam::language_in(topic.script);
-    if (language == nullptr) { return std::nullopt; }
-    TraceHash hash;
-    hash.add(seed);
-    hash.add(static_cast<std::uint64_t>(topic.kind));
-    hash.add(static_cast<std::uint64_t>(topic.script));
-    exam::Deck deck =
-        exam::deck_of(topic.kind, {*language, number % kExamLevels + 1, hash.value()});
-    const std::uint32_t round = number / kExamLevels;
-    if (round >= deck.size()) { return std::nullopt; }
-    return std::move(deck[round]);
-  };
-}
-
-}  // namespace murmur::moa
-
-namespace murmur::moa::exam {
-namespace {
 
 /// The last cell is the right answer. {u} to {z} are different nouns.
 constexpr std::string_view kFormatShapes = R"(
@@ -357,3 +324,25 @@ Deck paragraph_deck(const DeckSpec& spec) {
 }
 
 }  // namespace murmur::moa::exam
+
+namespace murmur::moa {
+
+static_assert(kTuning.exam.round == kExamLevels);
+
+ExamQuestions generated_questions(std::uint64_t seed) {
+  return [seed](Topic topic, std::uint32_t number) -> std::optional<ExamQuestion> {
+    const exam::Language* language = exam::language_in(topic.script);
+    if (language == nullptr) { return std::nullopt; }
+    TraceHash hash;
+    hash.add(seed);
+    hash.add(static_cast<std::uint64_t>(topic.kind));
+    hash.add(static_cast<std::uint64_t>(topic.script));
+    exam::Deck deck =
+        exam::deck_of(topic.kind, {*language, number % kExamLevels + 1, hash.value()});
+    const std::uint32_t round = number / kExamLevels;
+    if (round >= deck.size()) { return std::nullopt; }
+    return std::move(deck[round]);
+  };
+}
+
+}  // namespace murmur::moa

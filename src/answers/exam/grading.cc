@@ -1,6 +1,7 @@
 #include "answers/exam/grading.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <optional>
 #include <set>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "answers/language/words.h"
 #include "answers/trust/repetition.h"
 #include "answers/votes/final_answer.h"
+#include "answers/votes/sentence.h"
 #include "base/text.h"
 
 namespace murmur::moa::exam {
@@ -20,10 +22,7 @@ constexpr std::size_t kNowhere = std::string_view::npos;
 Grader guarded(Grader check) {
   return [check = std::move(check)](std::string_view written) {
     constexpr std::size_t kBytesMax = 16'384;  // more than any max_tokens allows
-    constexpr std::string_view kEnd = "</think>";
-    if (const std::size_t at = written.rfind(kEnd); at != kNowhere) {
-      written.remove_prefix(at + kEnd.size());
-    }
+    written = behind_last(written, "</think>");
     if (written.size() > kBytesMax || written.find("<think>") != kNowhere) { return false; }
     const std::string text = to_valid_utf8(trimmed(written));
     LoopWatch watch;
@@ -126,9 +125,7 @@ bool lists_names(std::string text, std::string_view prompt) {
   constexpr std::size_t kItemWordsMax = 3;
   constexpr std::size_t kNameBytesMax = 21;  // in a foreign name, each ideograph counts as a word
   for (const std::string_view separator : {",", ";", "/", "、"}) {
-    for (std::size_t at = text.find(separator); at != kNowhere; at = text.find(separator, at)) {
-      text.replace(at, separator.size(), "\n");
-    }
+    boost::replace_all(text, separator, "\n");
   }
   int items = 0;
   for (const std::string_view item : parts_between(text, '\n')) {

@@ -63,7 +63,7 @@ class Counting final : public Machine {
       if (phrase_.empty()) { phrase_ = trimmed(naming_.reply().text); }
       const bool is_quoted = !document::quoted_in(question).empty();
       if (!is_quoted && document::Wording(question).share_of(phrase_) < 1) {
-        return look_up_instead(orders);
+        return orders.hand_over(converse(inquiry_, inquiry_->fits()));
       }
       mentions_.emplace(phrase_);
     }
@@ -80,10 +80,6 @@ class Counting final : public Machine {
   }
 
  private:
-  void look_up_instead(Orders& orders) const {
-    orders.hand_over(converse(inquiry_, inquiry_->fits()));
-  }
-
   [[nodiscard]] Finding top_words() const {
     std::string text;
     for (const auto& [word, times] : words_.top(words_wanted(inquiry_->question()))) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <cmath>
 #include <memory>
 #include <utility>
@@ -14,7 +15,6 @@
 namespace murmur::moa {
 namespace {
 
-constexpr std::string_view kDataEnd = "</text>";
 /// A longer heading or file name is cut.
 constexpr std::size_t kLabelBytesMax = 300;
 /// The probability of a word that is not among the engine's alternatives.
@@ -77,6 +77,21 @@ std::string label_of(const document::Named& file) {
   return "File: " + file.name + (place.empty() ? "" : " (" + place + ")");
 }
 
+/// Returns the probability that the reply begins with this lower-case word. If the engine gave no
+/// odds, that is 1 or 0.
+double odds_of(const TaskState& reply, std::string_view word) {
+  const auto begins = [&](std::string_view token) {
+    const std::string plain = document::comparable(trimmed(token));
+    return plain.size() >= 2 && word.starts_with(plain);
+  };
+  if (reply.odds.empty()) { return begins(reply.text) ? 1 : 0; }
+  double sum = 0;
+  for (const prompt::TokenOdds& odds : reply.odds) {
+    sum += begins(odds.token) ? odds.probability : 0;
+  }
+  return sum;
+}
+
 }  // namespace
 
 std::string excerpt_of(const document::Collection& collection,
@@ -114,11 +129,9 @@ std::string excerpt_of(const document::Collection& collection,
 }
 
 std::string as_data(std::string_view text) {
-  std::string data(text);
-  for (std::size_t at = data.find(kDataEnd); at != data.npos; at = data.find(kDataEnd, at)) {
-    data.insert(at + 1, " ");  // the text must not end its own marks
-  }
-  return "<text>\n" + data + "\n" + std::string(kDataEnd) + "\n\n";
+  // The text must not end its own marks.
+  const std::string data = boost::replace_all_copy(std::string(text), "</text>", "< /text>");
+  return "<text>\n" + data + "\n</text>\n\n";
 }
 
 std::string whole_file(const document::Collection& collection, std::size_t file) {
@@ -192,27 +205,11 @@ prompt::AnswerFormPtr grammar_form(std::string_view grammar) {
   return std::make_shared<const prompt::AnswerForm>(prompt::AnswerForm{fields + '"'});
 }
 
-prompt::AnswerFormPtr odds_form() {
-  return std::make_shared<const prompt::AnswerForm>(
-      prompt::AnswerForm{R"("logprobs":true,"top_logprobs":)" + std::to_string(prompt::kOddsMax)});
-}
-
-double odds_of(const TaskState& reply, std::string_view word) {
-  const auto begins = [&](std::string_view token) {
-    const std::string plain = document::comparable(trimmed(token));
-    return plain.size() >= 2 && word.starts_with(plain);
-  };
-  if (reply.odds.empty()) { return begins(reply.text) ? 1 : 0; }
-  double sum = 0;
-  for (const prompt::TokenOdds& odds : reply.odds) {
-    sum += begins(odds.token) ? odds.probability : 0;
-  }
-  return sum;
-}
-
 Job judging(std::string_view question) {
+  const prompt::AnswerForm odds{R"("logprobs":true,"top_logprobs":)" +
+                                std::to_string(prompt::kOddsMax)};
   return {about(question, "Does the text contain the answer to this question? Reply Yes or No."), 1,
-          odds_form()};
+          std::make_shared<const prompt::AnswerForm>(odds)};
 }
 
 double judgement_of(const TaskState& reply) {

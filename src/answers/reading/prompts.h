@@ -52,13 +52,8 @@ class Allowances {
 
 /// Returns the form that allows only the texts of a grammar in llama.cpp's notation.
 [[nodiscard]] prompt::AnswerFormPtr grammar_form(std::string_view grammar);
-/// Returns the form that reports the odds of the first token.
-[[nodiscard]] prompt::AnswerFormPtr odds_form();
-/// Returns the probability that the reply begins with this lower-case word. If the engine gave no
-/// odds, that is 1 or 0.
-[[nodiscard]] double odds_of(const TaskState& reply, std::string_view word);
 
-/// Asks in one token whether the text answers a question.
+/// Asks in one token whether the text answers a question, and for the odds of that token.
 [[nodiscard]] Job judging(std::string_view question);
 /// Returns the log-odds of "Yes" against "No"; 0 if the reply is neither.
 [[nodiscard]] double judgement_of(const TaskState& reply);

@@ -35,8 +35,9 @@ bool is_remembered(const document::Piece& piece) {
 
 /// The pieces with one kind of fault.
 struct FaultCount {
+  SentenceCode<2> note;  ///< for the user; its values are `count` and `first`
   std::size_t count = 0;
-  std::string first;
+  std::string first = {};
 
   void add(std::string_view text) {
     constexpr std::size_t kShownBytes = 80;
@@ -248,16 +249,8 @@ class Rewriting final : public Machine {
     }
     ReadingReport& report = inquiry_->report;
     report.way = "rewrite";
-    if (kept_.count > 0) { inquiry_->note(say("pieces_kept", kept_.count, kept_.first)); }
-    if (unchanged_.count > 0) {
-      inquiry_->note(say("pieces_unchanged", unchanged_.count, unchanged_.first));
-    }
-    if (split_.count > 0) { inquiry_->note(say("pieces_split", split_.count, split_.first)); }
-    if (shorter_.count > 0) {
-      inquiry_->note(say("pieces_shorter", shorter_.count, shorter_.first));
-    }
-    if (renumbered_.count > 0) {
-      inquiry_->note(say("pieces_numbers_differ", renumbered_.count, renumbered_.first));
+    for (const FaultCount* it : {&kept_, &unchanged_, &split_, &shorter_, &renumbered_}) {
+      if (it->count > 0) { inquiry_->note(say(it->note, it->count, it->first)); }
     }
     is_complete =
         is_complete || (waiting_.empty() && file_ == inquiry_->collection().files().size());
@@ -289,11 +282,11 @@ class Rewriting final : public Machine {
   Sentence failure_;
   bool has_reply_ = false;
   Allowances allowances_;
-  FaultCount kept_;
-  FaultCount unchanged_;
-  FaultCount renumbered_;
-  FaultCount shorter_;
-  FaultCount split_;
+  FaultCount kept_{"pieces_kept"};
+  FaultCount unchanged_{"pieces_unchanged"};
+  FaultCount renumbered_{"pieces_numbers_differ"};
+  FaultCount shorter_{"pieces_shorter"};
+  FaultCount split_{"pieces_split"};
 };
 
 }  // namespace
