@@ -25,35 +25,41 @@ boost::asio::awaitable<Result<std::string>> fetch_body(net::HttpClient& client,
   co_return Result<std::string>(boost::system::in_place_value, std::move(response->body));
 }
 
+boost::asio::awaitable<Result<std::string>> get_body(net::HttpClient& client, const char* target) {
+  return fetch_body(client, {.target = target});
+}
+
+boost::asio::awaitable<Result<std::string>> post_body(net::HttpClient& client, const char* target,
+                                                      std::string body) {
+  return fetch_body(client, {.method = "POST", .target = target, .body = std::move(body)});
+}
+
 /// Returns null for a text that is not JSON.
 json::value json_of(std::string_view text) {
   boost::system::error_code ignored;
   return json::parse(json::string_view(text.data(), text.size()), ignored);
 }
 
-net::HttpRequest post(std::string target, const json::value& body) {
-  return {.method = "POST", .target = std::move(target), .body = json::serialize(body)};
+/// Returns an object's member; null if there is none.
+const json::value& at(const json::value& from, const char* key) {
+  static const json::value kNone;
+  const json::value* const member = from.is_object() ? from.get_object().if_contains(key) : nullptr;
+  return member != nullptr ? *member : kNone;
 }
 
-const json::value* at(const json::value* value, const char* key) {
-  const json::object* const object = value == nullptr ? nullptr : value->if_object();
-  return object == nullptr ? nullptr : object->if_contains(key);
-}
-
-std::uint64_t number(const json::value* value) {
+std::uint64_t number(const json::value& value) {
   boost::system::error_code error;
-  const auto parsed = value == nullptr ? 0 : value->to_number<std::uint64_t>(error);
+  const auto parsed = value.to_number<std::uint64_t>(error);
   return error ? 0 : parsed;
 }
 
 /// Returns a token's text, or its bytes if they are not a whole character.
 std::string read_piece(const json::value& token) {
-  const json::value* const piece = at(&token, "piece");
-  if (piece == nullptr) { return {}; }
-  if (piece->is_string()) { return {piece->get_string().begin(), piece->get_string().end()}; }
+  const json::value& piece = at(token, "piece");
+  if (piece.is_string()) { return {piece.get_string().begin(), piece.get_string().end()}; }
   std::string bytes;
-  if (const json::array* const list = piece->if_array()) {
-    for (const json::value& byte : *list) { bytes += static_cast<char>(number(&byte)); }
+  if (const json::array* const list = piece.if_array()) {
+    for (const json::value& byte : *list) { bytes += static_cast<char>(number(byte)); }
   }
   return bytes;
 }
@@ -77,25 +83,20 @@ std::string within_context(std::string_view text) {
 Result<EngineInfo> parse_info(std::string_view models_json, std::string_view props_json) {
   const json::value models = json_of(models_json);
   const json::value props = json_of(props_json);
-  const json::value* const data = at(&models, "data");
-  const json::array* const list = data == nullptr ? nullptr : data->if_array();
+  const json::array* const list = at(models, "data").if_array();
   if (list == nullptr || list->empty()) { return Error{"the engine lists no models"}; }
   EngineInfo info;
-  if (const json::value* const id = at(&list->front(), "id"); id != nullptr && id->is_string()) {
-    info.model = id->get_string().c_str();
-  }
-  info.parameters = number(at(at(&list->front(), "meta"), "n_params"));
-  const auto context = number(at(at(&props, "default_generation_settings"), "n_ctx"));
+  if (const auto* const id = at(list->front(), "id").if_string()) { info.model = id->c_str(); }
+  info.parameters = number(at(at(list->front(), "meta"), "n_params"));
+  const auto context = number(at(at(props, "default_generation_settings"), "n_ctx"));
   info.context_tokens = static_cast<std::uint32_t>(std::min<std::uint64_t>(context, UINT32_MAX));
-  if (const json::value* const text = at(&props, "chat_template");
-      text != nullptr && text->is_string()) {
-    info.chat_template = text->get_string().c_str();
+  if (const auto* const text = at(props, "chat_template").if_string()) {
+    info.chat_template = text->c_str();
   }
-  const json::value* const sees = at(at(&props, "modalities"), "vision");
-  info.sees = sees != nullptr && *sees == true;
+  info.sees = at(at(props, "modalities"), "vision") == true;
   const auto ability = [&](const char* name) -> std::optional<bool> {
-    const json::value* const it = at(at(&props, "chat_template_caps"), name);
-    return it != nullptr && it->is_bool() ? std::optional(it->get_bool()) : std::nullopt;
+    const bool* const it = at(at(props, "chat_template_caps"), name).if_bool();
+    return it != nullptr ? std::optional(*it) : std::nullopt;
   };
   // A stock server has only the second of these, and none about thoughts.
   info.lacks_tools = !ability("takes_tools").value_or(ability("supports_tools").value_or(true));
@@ -106,7 +107,7 @@ Result<EngineInfo> parse_info(std::string_view models_json, std::string_view pro
                      .is_off_at_first = ability("thinks_unasked") == false,
                      .is_always_on = *thinks && !switches};
   }
-  if (const json::value* const percent = at(&props, "gpu_percent")) {
+  if (const json::value& percent = at(props, "gpu_percent"); !percent.is_null()) {
     info.gpu_share = static_cast<double>(number(percent)) / 100;
   }
   info.props = props_json;
@@ -118,38 +119,33 @@ Result<EngineInfo> parse_info(std::string_view models_json, std::string_view pro
 
 Result<std::vector<std::string>> parse_tokens(std::string_view text) {
   const json::value answer = json_of(text);
-  const json::value* const tokens = at(&answer, "tokens");
-  if (tokens == nullptr || !tokens->is_array()) { return Error{"the engine returned no tokens"}; }
+  const json::array* const tokens = at(answer, "tokens").if_array();
+  if (tokens == nullptr) { return Error{"the engine returned no tokens"}; }
   std::vector<std::string> pieces;
-  pieces.reserve(tokens->get_array().size());
-  for (const json::value& token : tokens->get_array()) { pieces.push_back(read_piece(token)); }
+  pieces.reserve(tokens->size());
+  for (const json::value& token : *tokens) { pieces.push_back(read_piece(token)); }
   return pieces;
 }
 
 Result<std::uint32_t> parse_busy_slots(std::string_view text) {
   const json::value slots = json_of(text);
   if (!slots.is_array()) { return Error{"the engine lists no slots"}; }
-  const auto& list = slots.get_array();
-  return static_cast<std::uint32_t>(std::count_if(list.begin(), list.end(), [](const auto& slot) {
-    const json::value* const busy = at(&slot, "is_processing");
-    return busy != nullptr && busy->is_bool() && busy->get_bool();
-  }));
+  const auto is_busy = [](const json::value& slot) { return at(slot, "is_processing") == true; };
+  return static_cast<std::uint32_t>(std::ranges::count_if(slots.get_array(), is_busy));
 }
 
 /// The results are sorted by their scores.
 Result<std::vector<double>> parse_scores(std::string_view text, std::size_t count) {
   const json::value answer = json_of(text);
   const Error incomplete{"the engine did not score every text"};
-  const json::value* const results = at(&answer, "results");
-  if (results == nullptr || !results->is_array() || results->get_array().size() != count) {
-    return incomplete;
-  }
+  const json::array* const results = at(answer, "results").if_array();
+  if (results == nullptr || results->size() != count) { return incomplete; }
   std::vector<double> scores(count);
-  for (const json::value& result : results->get_array()) {
-    const std::uint64_t index = number(at(&result, "index"));
-    const json::value* const score = at(&result, "relevance_score");
-    if (index >= count || score == nullptr || !score->is_number()) { return incomplete; }
-    scores[index] = score->to_number<double>();
+  for (const json::value& result : *results) {
+    const std::uint64_t index = number(at(result, "index"));
+    const json::value& score = at(result, "relevance_score");
+    if (index >= count || !score.is_number()) { return incomplete; }
+    scores[index] = score.to_number<double>();
   }
   return scores;
 }
@@ -157,15 +153,13 @@ Result<std::vector<double>> parse_scores(std::string_view text, std::size_t coun
 Result<std::vector<double>> parse_vectors(std::string_view text, std::size_t count) {
   const json::value answer = json_of(text);
   const Error incomplete{"the engine did not embed every text"};
-  const json::value* const data = at(&answer, "data");
-  if (data == nullptr || !data->is_array() || data->get_array().size() != count) {
-    return incomplete;
-  }
+  const json::array* const data = at(answer, "data").if_array();
+  if (data == nullptr || data->size() != count) { return incomplete; }
   std::vector<double> numbers;
-  for (const json::value& entry : data->get_array()) {
-    const json::value* const vector = at(&entry, "embedding");
-    if (vector == nullptr || !vector->is_array()) { return incomplete; }
-    for (const json::value& it : vector->get_array()) {
+  for (const json::value& entry : *data) {
+    const json::array* const vector = at(entry, "embedding").if_array();
+    if (vector == nullptr) { return incomplete; }
+    for (const json::value& it : *vector) {
       numbers.push_back(it.is_number() ? it.to_number<double>() : 0);
     }
   }
@@ -187,11 +181,9 @@ boost::asio::awaitable<bool> passes_trial(net::HttpClient& client, bool chats) {
 }
 
 boost::asio::awaitable<Result<EngineInfo>> fetch_info(net::HttpClient& client) {
-  net::HttpRequest models_request{.target = "/v1/models"};
-  const auto models = co_await fetch_body(client, std::move(models_request));
+  const auto models = co_await get_body(client, "/v1/models");
   if (!models) { co_return models.error(); }
-  net::HttpRequest props_request{.target = "/props"};
-  const auto props = co_await fetch_body(client, std::move(props_request));
+  const auto props = co_await get_body(client, "/props");
   if (!props) { co_return props.error(); }
   co_return parse_info(*models, *props);
 }
@@ -199,38 +191,30 @@ boost::asio::awaitable<Result<EngineInfo>> fetch_info(net::HttpClient& client) {
 boost::asio::awaitable<Result<std::vector<std::string>>> tokenize(net::HttpClient& client,
                                                                   std::string text) {
   const json::value body = {{"content", text}, {"with_pieces", true}};
-  net::HttpRequest request = post("/tokenize", body);
-  const auto answer = co_await fetch_body(client, std::move(request));
+  const auto answer = co_await post_body(client, "/tokenize", json::serialize(body));
   if (!answer) { co_return answer.error(); }
   co_return parse_tokens(*answer);
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_tokens(net::HttpClient& client,
                                                            std::string chat) {
-  net::HttpRequest request{
-      .method = "POST", .target = "/v1/chat/completions/input_tokens", .body = std::move(chat)};
-  const auto answer = co_await fetch_body(client, std::move(request));
+  const auto answer =
+      co_await post_body(client, "/v1/chat/completions/input_tokens", std::move(chat));
   if (!answer) { co_return answer.error(); }
-  const json::value counted = json_of(*answer);
-  const auto tokens = number(at(&counted, "input_tokens"));
+  const auto tokens = number(at(json_of(*answer), "input_tokens"));
   if (tokens == 0) { co_return Error{"the engine did not count the tokens"}; }
   co_return static_cast<std::uint32_t>(std::min<std::uint64_t>(tokens, UINT32_MAX));
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_rendered(net::HttpClient& client,
                                                              std::string chat) {
-  net::HttpRequest template_request{
-      .method = "POST", .target = "/apply-template", .body = std::move(chat)};
-  const auto rendered = co_await fetch_body(client, std::move(template_request));
+  const auto rendered = co_await post_body(client, "/apply-template", std::move(chat));
   if (!rendered) { co_return rendered.error(); }
   const json::value prompt = json_of(*rendered);
-  const json::value* const text = at(&prompt, "prompt");
-  if (text == nullptr || !text->is_string()) {
-    co_return Error{"the engine did not render the prompt"};
-  }
-  const json::value body = {{"content", *text}, {"add_special", true}};
-  net::HttpRequest tokens_request = post("/tokenize", body);
-  const auto answer = co_await fetch_body(client, std::move(tokens_request));
+  const json::value& text = at(prompt, "prompt");
+  if (!text.is_string()) { co_return Error{"the engine did not render the prompt"}; }
+  const json::value body = {{"content", text}, {"add_special", true}};
+  const auto answer = co_await post_body(client, "/tokenize", json::serialize(body));
   if (!answer) { co_return answer.error(); }
   const auto tokens = parse_tokens(*answer);
   if (!tokens) { co_return tokens.error(); }
@@ -255,8 +239,7 @@ openai::PlainRequest embedding_request(const std::vector<std::string>& texts) {
 }
 
 boost::asio::awaitable<Result<std::uint32_t>> count_busy_slots(net::HttpClient& client) {
-  net::HttpRequest request{.target = "/slots"};
-  const auto answer = co_await fetch_body(client, std::move(request));
+  const auto answer = co_await get_body(client, "/slots");
   if (!answer) { co_return answer.error(); }
   co_return parse_busy_slots(*answer);
 }

@@ -47,9 +47,7 @@ std::string without_folder(std::string name) {
 }
 
 std::optional<std::string> version_in(const std::string& body) {
-  JsonReader reader(body, kLimits);
-  const Field version = reader.root()["version"];
-  return version.is_text() ? std::optional<std::string>(*version.text()) : std::nullopt;
+  return std::optional<std::string>(JsonReader(body, kLimits).root()["version"].if_text());
 }
 
 /// Returns whether Ollama's own API may lack `truncate` or `logprobs`. A build from source has the
@@ -65,8 +63,8 @@ bool is_older_ollama(std::string_view version) {
 bool may_have(const std::string& shown, std::string_view capability) {
   JsonReader reader(shown, kLimits);
   const Field listed = reader.root()["capabilities"];
-  const auto is_it = [&](const Field& one) { return one.text() == capability; };
-  return !listed.is_list() || std::ranges::any_of(listed.items(listed.size()), is_it);
+  const auto is_it = [&](const Field& one) { return one.if_text() == capability; };
+  return !listed.is_list() || std::ranges::any_of(listed.entries(), is_it);
 }
 
 bool lists_vision(const std::string& shown) {
@@ -77,15 +75,11 @@ std::uint32_t tokens(const Field& field) {
   return static_cast<std::uint32_t>(field.whole_number(0, UINT32_MAX).value_or(0));
 }
 
-/// Returns the context of `model` in a list of models.
-template <class Read>
-std::uint32_t context_in(const std::string& body, std::string_view list, std::string_view name,
-                         const std::string& model, Read read) {
-  JsonReader reader(body, kLimits);
-  const Field entries = reader.root()[list];
-  if (!entries.is_list()) { return 0; }
-  for (const Field& entry : entries.items(kModelsMax)) {
-    if (entry[name].is_text() && entry[name].text() == model) { return read(entry); }
+/// Returns the member `context` of the entry of `list` whose `name` is `model`; 0 if there is none.
+std::uint32_t context_in(const Field& list, std::string_view name, const std::string& model,
+                         std::string_view context) {
+  for (const Field& entry : list.items(kModelsMax)) {
+    if (entry[name].if_text() == model) { return tokens(entry[context]); }
   }
   return 0;
 }
@@ -124,10 +118,8 @@ class Discovery {
     if (!response) { co_return Error{response.error().message, Error::Kind::Unreachable}; }
     if (response->status != 200) { co_return refusal(response->status); }
     const auto served = parse_served_models(response->body);
-    if (!served) { co_return Error{served.error().message}; }
-    const auto chosen = choose_model(*served, options_.model);
-    if (!chosen) { co_return Error{chosen.error().message}; }
-    co_return *chosen;
+    if (!served) { co_return served.error(); }
+    co_return choose_model(*served, options_.model);
   }
 
   [[nodiscard]] Error refusal(unsigned code) const {
@@ -187,14 +179,12 @@ class Discovery {
   bool read_props(const std::string& body) {
     JsonReader reader(body, kLimits);
     const Field props = reader.root();
-    const Field settings = props["default_generation_settings"];
-    const std::uint32_t context = settings.exists() ? tokens(settings["n_ctx"]) : 0;
+    const std::uint32_t context = tokens(props["default_generation_settings"]["n_ctx"]);
     if (context == 0) { return false; }
     found_.info.context_tokens = context;
     found_.info.sees = props["modalities"].child("vision").json() == "true";
     found_.info.lacks_tools = props["chat_template_caps"].child("supports_tools").json() == "false";
-    const Field text = props["chat_template"];
-    if (text.is_text()) { found_.info.chat_template = *text.text(); }
+    found_.info.chat_template = props["chat_template"].if_text().value_or("");
     slots_ = tokens(props["total_slots"]);
     return true;
   }
@@ -243,9 +233,9 @@ class Discovery {
                                       shown->body.find("capabilities") != std::string::npos;
     found_.info.sees = shown && lists_vision(shown->body);
     const auto loaded = co_await get(client_, "/api/ps");
+    JsonReader reader(body_of(loaded), kLimits);
     found_.info.context_tokens =
-        context_in(body_of(loaded), "models", "name", found_.info.model,
-                   [](const Field& model) { return tokens(model["context_length"]); });
+        context_in(reader.root()["models"], "name", found_.info.model, "context_length");
   }
 
   void be_lm_studio(const std::string& models) {
@@ -254,8 +244,7 @@ class Discovery {
     found_.traits.kind = "LM Studio";
     found_.traits.dialect.kind = ServerKind::LmStudio;
     found_.info.context_tokens =
-        context_in(models, "data", "id", found_.info.model,
-                   [](const Field& model) { return tokens(model["loaded_context_length"]); });
+        context_in(reader.root()["data"], "id", found_.info.model, "loaded_context_length");
   }
 
   asio::awaitable<bool> can_count(Counting counting) {
@@ -312,22 +301,14 @@ asio::awaitable<Result<RemoteServer>> discover(net::HttpClient& client, RemoteOp
 
 namespace {
 
-constexpr std::size_t kNamesMax = 10'000;
 constexpr std::size_t kNamedMax = 20;
 constexpr openai::JsonReader::Limits kListLimits{.depth = 16, .values = 500'000};
 
 ServedModel read_model(const openai::Field& from) {
-  const auto text = [&](std::string_view key) {
-    return from[key].is_text() ? std::string(*from[key].text()) : std::string();
-  };
-  const openai::Field meta = from["meta"];
-  ServedModel model{.id = text("id"), .owner = text("owned_by")};
-  model.context_tokens =
-      static_cast<std::uint32_t>(from["max_model_len"].whole_number(0, UINT32_MAX).value_or(0));
-  if (meta.exists()) {
-    model.parameters = meta["n_params"].whole_number(0, UINT64_MAX).value_or(0);
-  }
-  return model;
+  return {.id = std::string(from["id"].if_text().value_or("")),
+          .owner = std::string(from["owned_by"].if_text().value_or("")),
+          .context_tokens = tokens(from["max_model_len"]),
+          .parameters = from["meta"]["n_params"].whole_number(0, UINT64_MAX).value_or(0)};
 }
 
 std::string names_of(const std::vector<ServedModel>& served) {
@@ -346,7 +327,7 @@ Result<std::vector<ServedModel>> parse_served_models(std::string_view json) {
   const openai::Field data = reader.root()["data"];
   if (reader.problem() || !data.is_list()) { return Error{"it lists no models"}; }
   std::vector<ServedModel> served;
-  for (const openai::Field& each : data.items(kNamesMax)) {
+  for (const openai::Field& each : data.items(kModelsMax)) {
     ServedModel model = read_model(each);
     if (!model.id.empty()) { served.push_back(std::move(model)); }
   }
