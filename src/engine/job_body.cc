@@ -154,8 +154,8 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
       std::min(all - all / 4,  // pictures have far fewer tokens than bytes
                prompt::estimated_tokens(*body) + context.template_tokens.value_or(0));
   if ((thinks && traits.thinking.bounds) || traits.thinking.is_always_on) {
-    std::string shaped = openai::body_in_shape(*body, job.shape);
-    const auto counted = co_await counter.count_request(std::move(shaped));
+    const std::string shaped = openai::body_in_shape(*body, job.shape);
+    const auto counted = co_await counter.count_request(shaped);
     if (counted) { used = std::min<std::size_t>(all, *counted); }
   }
   const bool is_default = !is_plain && chat_of(job)->sampling.is_default_temperature;
@@ -172,10 +172,10 @@ boost::asio::awaitable<bool> cut_fits(TokenCounter& counter, const openai::Trunc
                                       TurnCut cut, TurnBudget budget) {
   const std::size_t wanted = room_for_answer(budget.context_tokens, chat.max_tokens());
   const std::size_t room = budget.context_tokens - (cut.turns <= 2 ? wanted / 2 : wanted);
-  std::string body = openai::body_in_shape(chat.body(cut), budget.shape);
+  const std::string body = openai::body_in_shape(chat.body(cut), budget.shape);
   // A token has at least one byte, and the JSON around a message is longer than a template's marks.
   if (budget.template_tokens && body.size() + *budget.template_tokens <= room) { co_return true; }
-  const auto counted = co_await counter.count_request(std::move(body));
+  const auto counted = co_await counter.count_request(body);
   co_return (counted ? *counted : cut.estimated_tokens) <= room;
 }
 

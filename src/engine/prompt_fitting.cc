@@ -66,34 +66,27 @@ asio::awaitable<Result<std::uint32_t>> TokenCounter::ask_vllm(std::string body) 
 asio::awaitable<Result<std::uint32_t>> TokenCounter::count(prompt::Conversation messages,
                                                            prompt::AnswerFormPtr form) {
   const std::uint32_t form_tokens = estimate(bytes_of(form));
-  Result<std::uint32_t> tokens = kAroundAll + form_tokens;
-  std::string body;
-  switch (how_) {
-    case Counting::Llama:
-      body = openai::counting_body(messages, form);
-      tokens = co_await count_tokens(client_, std::move(body));
-      co_return tokens;
-    case Counting::Rendered:
-      body = openai::counting_body(messages, nullptr);
-      tokens = co_await count_rendered(client_, std::move(body));
-      break;
-    case Counting::Vllm:
-      body = openai::counting_body(messages, nullptr, model_);
-      tokens = co_await ask_vllm(std::move(body));
-      break;
-    case Counting::Estimate:
-      for (const prompt::Message& message : messages) {
-        *tokens += kAroundMessage + estimate(message.content.size() + message.fields.size());
-      }
-      co_return tokens;
+  if (how_ == Counting::Estimate) {
+    std::uint32_t sum = kAroundAll + form_tokens;
+    for (const prompt::Message& message : messages) {
+      sum += kAroundMessage + estimate(message.content.size() + message.fields.size());
+    }
+    co_return sum;
   }
-  if (tokens) { *tokens += form_tokens; }
+  const bool counts_form = how_ == Counting::Llama;
+  std::string body = openai::counting_body(messages, counts_form ? form : nullptr,
+                                           how_ == Counting::Vllm ? model_ : "");
+  auto tokens = co_await ask_server(std::move(body));
+  if (tokens && !counts_form) { *tokens += form_tokens; }
   co_return tokens;
 }
 
-asio::awaitable<Result<std::uint32_t>> TokenCounter::count_request(std::string body) {
+asio::awaitable<Result<std::uint32_t>> TokenCounter::count_request(std::string_view body) {
+  return ask_server(openai::MemberEdit().remove("stream").remove("stream_options").apply(body));
+}
+
+asio::awaitable<Result<std::uint32_t>> TokenCounter::ask_server(std::string body) {
   Result<std::uint32_t> tokens = Error{"the engine's server cannot count tokens"};
-  body = openai::MemberEdit().remove("stream").remove("stream_options").apply(body);
   switch (how_) {
     case Counting::Llama: tokens = co_await count_tokens(client_, std::move(body)); break;
     case Counting::Rendered: tokens = co_await count_rendered(client_, std::move(body)); break;
@@ -119,7 +112,6 @@ asio::awaitable<Result<std::vector<std::string>>> TokenCounter::pieces(std::stri
   co_return equal_parts(text, count);
 }
 
-namespace asio = boost::asio;
 namespace {
 
 /// Room for an answer without a length limit.

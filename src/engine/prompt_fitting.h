@@ -44,13 +44,14 @@ class TokenCounter {
   [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count(prompt::Conversation messages,
                                                                     prompt::AnswerFormPtr form);
   /// Does the same for the body of a chat completion. Fails if the server cannot count.
-  [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_request(std::string body);
+  [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> count_request(std::string_view body);
   /// Returns the bytes of each token of a text, in order. If only their number is known, returns
   /// parts of equal length.
   [[nodiscard]] boost::asio::awaitable<Result<std::vector<std::string>>> pieces(std::string text);
 
  private:
   [[nodiscard]] std::uint32_t estimate(std::size_t bytes) const;
+  [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> ask_server(std::string body);
   [[nodiscard]] boost::asio::awaitable<Result<std::uint32_t>> ask_vllm(std::string body);
 
   net::HttpClient& client_;
