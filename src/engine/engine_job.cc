@@ -35,26 +35,27 @@ std::optional<prompt::Delta> EventReader::read(std::string_view name, std::strin
   return api_format_ == openai::ApiFormat::Chat ? read_chunk(data) : read_event(name, data);
 }
 
-/// If the client's own request was sent to the engine, the client gets the engine's error
-/// unchanged.
-void EventReader::fail(const openai::ApiError& error, std::string_view data) {
-  failure_ = openai::to_failure(error);
-  if (!is_plain_) { return; }
-  failure_->said = std::make_shared<const openai::EngineReply>(
-      openai::EngineReply{error.status, std::string(data)});
+/// Returns whether the event is invalid or an error, and notes that. If the client's own request
+/// was sent to the engine, the client gets the engine's error unchanged.
+template <class Event>
+bool EventReader::fails(const Result<Event>& event, std::string_view data) {
+  if (!event) {
+    failure_ = {FailureKind::EngineFailed,
+                "the engine sent an invalid event: " + event.error().message};
+    return true;
+  }
+  if (!event->error) { return false; }
+  failure_ = openai::to_failure(*event->error);
+  if (is_plain_) {
+    failure_->said = std::make_shared<const openai::EngineReply>(
+        openai::EngineReply{event->error->status, std::string(data)});
+  }
+  return true;
 }
 
 std::optional<prompt::Delta> EventReader::read_event(std::string_view name, std::string_view data) {
   const auto event = openai::parse_engine_event(api_format_, name, data);
-  if (!event) {
-    failure_ = {FailureKind::EngineFailed,
-                "the engine sent an invalid event: " + event.error().message};
-    return std::nullopt;
-  }
-  if (event->error) {
-    fail(*event->error, data);
-    return std::nullopt;
-  }
+  if (fails(event, data)) { return std::nullopt; }
   if (event->finish) { finish_ = event->finish; }
   decode_time_ = event->decode_time.value_or(decode_time_);
   // With several answers, each one reports its own usage.
@@ -72,15 +73,7 @@ std::optional<prompt::Delta> EventReader::read_event(std::string_view name, std:
 
 std::optional<prompt::Delta> EventReader::read_chunk(std::string_view data) {
   auto chunk = openai::parse_chunk(data);
-  if (!chunk) {
-    failure_ = {FailureKind::EngineFailed,
-                "the engine sent an invalid event: " + chunk.error().message};
-    return std::nullopt;
-  }
-  if (chunk->error) {
-    fail(*chunk->error, data);
-    return std::nullopt;
-  }
+  if (fails(chunk, data)) { return std::nullopt; }
   if (!chunk->read_with.empty()) {
     read_with_ = std::move(chunk->read_with);
     return std::nullopt;

@@ -47,7 +47,8 @@ class EventReader {
   [[nodiscard]] std::optional<prompt::Delta> read_chunk(std::string_view data);
   [[nodiscard]] std::optional<prompt::Delta> read_event(std::string_view name,
                                                         std::string_view data);
-  void fail(const openai::ApiError& error, std::string_view data);
+  template <class Event>
+  [[nodiscard]] bool fails(const Result<Event>& event, std::string_view data);
 
   bool passes_events_ = false;
   bool passes_progress_ = false;

@@ -37,9 +37,9 @@ namespace asio = boost::asio;
 
 constexpr std::size_t kEmbeddingsBytesMax = 64U << 20U;
 
-asio::awaitable<Result<std::string, Failure>> ask(net::HttpClient& client, std::string path,
+asio::awaitable<Result<std::string, Failure>> ask(net::HttpClient& client, const char* path,
                                                   std::string body) {
-  net::HttpRequest request{.method = "POST", .target = std::move(path), .body = std::move(body)};
+  net::HttpRequest request{.method = "POST", .target = path, .body = std::move(body)};
   auto response = co_await client.fetch(std::move(request), kEmbeddingsBytesMax);
   if (!response) { co_return Failure{FailureKind::EngineFailed, response.error().message}; }
   if (response->status != 200) {
@@ -64,14 +64,12 @@ Failure too_long(std::size_t tokens, std::uint32_t context) {
 asio::awaitable<std::optional<Failure>> embed_next(net::HttpClient& client,
                                                    openai::LongEmbeddings& work,
                                                    std::uint32_t context_tokens) {
-  std::string tokens_path = "/tokenize";
-  auto answer = co_await ask(client, std::move(tokens_path), work.tokens_wanted());
+  auto answer = co_await ask(client, "/tokenize", work.tokens_wanted());
   if (!answer) { co_return answer.error(); }
   const auto tokens = work.take_tokens(*answer, context_tokens);
   if (!tokens) { co_return unreadable_answer(); }
   if (*tokens > context_tokens) { co_return too_long(*tokens, context_tokens); }
-  std::string vectors_path = "/v1/embeddings";
-  answer = co_await ask(client, std::move(vectors_path), work.vectors_wanted());
+  answer = co_await ask(client, "/v1/embeddings", work.vectors_wanted());
   if (!answer) { co_return answer.error(); }
   if (!work.take_vectors(*answer)) { co_return unreadable_answer(); }
   co_return std::nullopt;
@@ -79,7 +77,6 @@ asio::awaitable<std::optional<Failure>> embed_next(net::HttpClient& client,
 
 }  // namespace
 
-namespace asio = boost::asio;
 namespace {
 
 /// A broken connection usually means that the engine died; its exit status follows within this
@@ -187,7 +184,7 @@ class EngineJobs::Impl {
   asio::awaitable<void> drained() { co_await tasks_.drained(); }
 
   [[nodiscard]] Awaited awaited() const {
-    if (jobs_.empty()) { return Awaited::Nothing; }
+    if (!info_ || jobs_.empty()) { return Awaited::Nothing; }
     const bool any_whole = std::any_of(jobs_.begin(), jobs_.end(), [this](const auto& entry) {
       const EngineJob& job = *entry.second;
       const bool may_fetch =
@@ -247,6 +244,7 @@ class EngineJobs::Impl {
   }
 
   asio::awaitable<void> write_choice(JobPtr job) {
+    job->reader = EventReader(*job->generation);
     const FittingContext context{templates_, info_->context_tokens, template_tokens_,
                                  info_->lacks_tools};
     auto body = co_await body_for(*job, traits_, context);
@@ -323,7 +321,6 @@ class EngineJobs::Impl {
     if (!learned && refuses_stream(*job, response)) {
       job->asks_whole = true;
       job->client = job_client();
-      job->reader = EventReader(*job->generation);
       co_await write_choice(job);
       co_return;
     }
@@ -331,7 +328,6 @@ class EngineJobs::Impl {
     Failure failure = refusal(*job, std::move(response));
     if (learned || may_be_cut_shorter(*job, failure, traits_.counting) ||
         (!traits_.fits_conversations && may_take_another_shape(*job, status, failure))) {
-      job->reader = EventReader(*job->generation);
       co_await write_choice(job);
     } else if (callbacks_.on_unable) {
       co_await fail(job, std::move(failure));
@@ -424,7 +420,6 @@ class EngineJobs::Impl {
       job->completion_tokens += done->usage.completion_tokens;
       done->usage.completion_tokens = job->completion_tokens;
       if (++job->choice < choices_of(*job)) {
-        job->reader = EventReader(*job->generation);
         co_await write_choice(job);
         co_return;
       }
@@ -504,7 +499,6 @@ class EngineJobs::Impl {
     if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
     if (job->ended) { co_return; }
     job->client = job_client();
-    job->reader = EventReader(*job->generation);
     co_await begin(job);
   }
 

@@ -60,7 +60,7 @@ class EngineJobs {
   void stop(const Sentence& reason);
   [[nodiscard]] boost::asio::awaitable<void> drained();
 
-  /// Returns what the jobs wait for from the server.
+  /// Returns what the jobs wait for from the server; nothing unless that is ready.
   [[nodiscard]] Awaited awaited() const;
   /// Returns how many events and whole answers have come for jobs since the start. A server's
   /// comments ("pings") do not count, because another thread than the generating one may send them.
@@ -83,7 +83,7 @@ class DeathRecord {
   /// ran several times at once has been there at one death only.
   void note_death(const std::vector<std::uint64_t>& under_way) {
     for (const std::uint64_t request : std::set(under_way.begin(), under_way.end())) {
-      const auto known = find(request);
+      const auto known = std::ranges::find(suspects_, request, &Suspect::request);
       const int deaths = known == suspects_.end() ? 0 : known->deaths;
       if (known != suspects_.end()) { suspects_.erase(known); }
       suspects_.push_back({request, deaths + 1});
@@ -92,14 +92,12 @@ class DeathRecord {
   }
 
   void clear(std::uint64_t request) {
-    const auto known = find(request);
-    if (known != suspects_.end()) { suspects_.erase(known); }
+    std::erase_if(suspects_, [request](const Suspect& it) { return it.request == request; });
   }
 
   [[nodiscard]] bool is_guilty(std::uint64_t request) const {
-    return std::any_of(suspects_.begin(), suspects_.end(), [request](const Suspect& suspect) {
-      return suspect.request == request && suspect.deaths >= 2;
-    });
+    const auto known = std::ranges::find(suspects_, request, &Suspect::request);
+    return known != suspects_.end() && known->deaths >= 2;
   }
 
  private:
@@ -107,11 +105,6 @@ class DeathRecord {
     std::uint64_t request;
     int deaths;
   };
-
-  std::deque<Suspect>::iterator find(std::uint64_t request) {
-    return std::find_if(suspects_.begin(), suspects_.end(),
-                        [request](const Suspect& suspect) { return suspect.request == request; });
-  }
 
   std::deque<Suspect> suspects_;  // the latest one is at the end
 };

@@ -37,7 +37,7 @@ class LlamaEngine::Impl {
         jobs_(executor, config.templates, kJobSilenceMax, sink, callbacks(on_line)),
         supervisor_(executor, std::move(config),
                     {.on_ready = [this](const EngineInfo& info) { become_ready(info); },
-                     .on_lost = std::bind_front(&Impl::be_lost, this),
+                     .on_lost = std::bind_front(&EngineJobs::died, &jobs_),
                      .on_line = on_line}),
         tasks_(executor, [on_line](const char* what) {
           if (on_line) { on_line(std::string("engine: ") + what); }
@@ -71,8 +71,7 @@ class LlamaEngine::Impl {
   [[nodiscard]] EngineJobs::Callbacks callbacks(const OnLine& on_line) {
     EngineJobs::Callbacks around;
     around.connect = [this](Duration silence_max) {
-      net::Endpoint endpoint;
-      endpoint.socket_path = supervisor_.socket_path();
+      net::Endpoint endpoint{.socket_path = supervisor_.socket_path()};
       return net::HttpClient(executor_, std::move(endpoint), {.silence = silence_max});
     };
     around.on_unable = [this](const Sentence& reason) { supervisor_.kill(reason); };
@@ -82,34 +81,23 @@ class LlamaEngine::Impl {
 
   void become_ready(const EngineInfo& info) {
     stall_watch_.restart();
-    is_ready_ = true;
     jobs_.became_ready(info, supervisor_.traits());
-  }
-
-  void be_lost(const Sentence& reason, bool blames_requests) {
-    is_ready_ = false;
-    jobs_.died(reason, blames_requests);
   }
 
   asio::awaitable<void> watch_for_silence() {
     const auto begin = std::chrono::steady_clock::now();
     while (!stopping_) {
-      if (is_stuck(Instant(std::chrono::steady_clock::now() - begin))) {
+      const Instant now(std::chrono::steady_clock::now() - begin);
+      if (stall_watch_.is_stuck(now, {jobs_.events(), jobs_.awaited(), supervisor_.is_stopped()})) {
         supervisor_.kill(say("engine_stuck", std::lround(to_seconds(stall_watch_.silence()))));
       }
       co_await net::sleep_for(stall_timer_, kLookEvery);
     }
   }
 
-  [[nodiscard]] bool is_stuck(Instant now) {
-    const Awaited awaited = is_ready_ ? jobs_.awaited() : Awaited::Nothing;
-    return stall_watch_.is_stuck(now, {jobs_.events(), awaited, supervisor_.is_stopped()});
-  }
-
   asio::any_io_executor executor_;
   asio::steady_timer stall_timer_;
   StallWatch stall_watch_;
-  bool is_ready_ = false;
   bool stopping_ = false;
   EngineJobs jobs_;
   EngineSupervisor supervisor_;
