@@ -56,11 +56,7 @@ std::string socket_in(const std::string& folder) {
   return folder + "/engine-" + std::to_string(platform::own_process_id()) + ".sock";
 }
 
-net::Endpoint unix_endpoint(const std::string& path) {
-  net::Endpoint endpoint;
-  endpoint.socket_path = path;
-  return endpoint;
-}
+net::Endpoint unix_endpoint(const std::string& path) { return {.socket_path = path}; }
 
 }  // namespace
 
@@ -119,8 +115,7 @@ class EngineSupervisor::Impl {
       }
       config_.context_tokens = grown_context(config_, model_, free);
     }
-    if (!config_.mtp_path.empty() && (gpu_ || !config_.lent.empty() ||
-                                      !config_.rpc_workers.empty() || !has_room(head_bytes()))) {
+    if (!config_.mtp_path.empty() && (gpu_ || config_.is_split() || !has_room(head_bytes()))) {
       leave_head("it needs the whole model on this processor, and room beside it");
     }
     is_on_disk_ = !gpu_ && must_stay_on_disk(config_, model_, platform::free_memory_bytes());
@@ -171,10 +166,9 @@ class EngineSupervisor::Impl {
   }
   [[nodiscard]] std::vector<std::string> lacks() const {
     std::vector<std::string> lines = stock_ ? stock_->report() : std::vector<std::string>();
-    if (!left_gpu_.empty()) { lines.push_back(left_gpu_); }
-    if (!left_projector_.empty()) { lines.push_back(left_projector_); }
-    if (!left_guesser_.empty()) { lines.push_back(left_guesser_); }
-    if (!left_head_.empty()) { lines.push_back(left_head_); }
+    for (const std::string& line : {left_gpu_, left_projector_, left_guesser_, left_head_}) {
+      if (!line.empty()) { lines.push_back(line); }
+    }
     if (is_on_disk_) { lines.emplace_back("the model runs slowly from disk: free some memory"); }
     return lines;
   }
@@ -386,7 +380,7 @@ class EngineSupervisor::Impl {
     info->process = child_->pid();
     info->chats = model_.pooling == Pooling::None && !model_.is_reranker;
     info->context_is_automatic = config_.context_may_grow;
-    const bool is_whole = !stock_ && config_.lent.empty() && config_.rpc_workers.empty();
+    const bool is_whole = !stock_ && !config_.is_split();
     info->reads_together = is_whole && !gpu_;
     // The help needs a cache of its own, for which an owner's limit has no room.
     info->helps_members = is_whole && !config_.memory_bytes;

@@ -1,8 +1,8 @@
 #include "engine/launch.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
+#include <initializer_list>
 #include <string_view>
 #include <utility>
 
@@ -72,15 +72,15 @@ std::vector<std::string> lending_arguments(const EngineConfig& config, const Ggu
           "--warmup"};
 }
 
-bool passes_on(const EngineConfig& config, std::string_view flag) {
-  return std::ranges::find(config.extra_arguments, flag) != config.extra_arguments.end();
+/// Returns whether one of these flags is among the owner's arguments.
+bool passes_on(const EngineConfig& config, std::initializer_list<std::string_view> flags) {
+  return std::ranges::find_first_of(config.extra_arguments, flags) != config.extra_arguments.end();
 }
 
 std::vector<std::string> seeing_arguments(const EngineConfig& config, const GgufSummary& model) {
-  constexpr std::array kOwnChoices{"--mmproj", "-mm", "--no-mmproj"};
   // A stock server would fetch any URL that a client names.
   if (model.projector.empty() || !config.stock_program.empty() ||
-      std::ranges::any_of(kOwnChoices, [&](const char* flag) { return passes_on(config, flag); })) {
+      passes_on(config, {"--mmproj", "-mm", "--no-mmproj"})) {
     return {};
   }
   return {"--mmproj", model.projector, "--no-picture-urls"};
@@ -138,8 +138,7 @@ std::uint64_t slot_tokens(const EngineConfig& config, const GgufSummary& model) 
 std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model,
                             std::optional<std::uint64_t> free_bytes) {
   std::uint32_t tokens = config.context_tokens;
-  const bool is_whole = config.lent.empty() && config.rpc_workers.empty();
-  if (!free_bytes || !is_whole || model.pooling != Pooling::None) { return tokens; }
+  if (!free_bytes || config.is_split() || model.pooling != Pooling::None) { return tokens; }
   const auto shape = read_shape(config.model_path, config.slots);
   std::uint64_t room = std::min(*free_bytes, config.memory_bytes.value_or(*free_bytes));
   if (const auto& card = config.card) {  // all of it is for models
@@ -157,7 +156,7 @@ std::uint32_t grown_context(const EngineConfig& config, const GgufSummary& model
 
 bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
                           std::optional<std::uint64_t> free_bytes) {
-  if (!free_bytes || !config.lent.empty() || !config.rpc_workers.empty()) { return false; }
+  if (!free_bytes || config.is_split()) { return false; }
   const auto guesser = read_shape(config.guesser_path, 1);
   const auto writer = read_shape(config.model_path, config.slots);
   return guesser && writer &&
@@ -168,9 +167,7 @@ bool has_room_for_guesser(const EngineConfig& config, const GgufSummary& model,
 
 bool must_stay_on_disk(const EngineConfig& config, const GgufSummary& model,
                        std::optional<std::uint64_t> free_bytes) {
-  if (!config.stock_program.empty() || !config.lent.empty() || !config.rpc_workers.empty()) {
-    return false;
-  }
+  if (!config.stock_program.empty() || config.is_split()) { return false; }
   const auto shape = read_shape(config.model_path, config.slots);
   const std::uint64_t tokens = slot_tokens(config, model) * config.slots;
   // The tables of tokens stay mapped in any case.
@@ -210,9 +207,12 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
       // The first prompt does the work of a warm-up, and the node starts sooner (measured: 0.1 to
       // 0.3 s for the smallest models, growing with the size).
       "--no-warmup", "--no-ui", "--offline", "--log-colors", "off"};
-  arguments.insert(arguments.end(), {"--ctx-checkpoints", std::to_string(kCheckpoints)});
+  const auto add = [&arguments](const std::vector<std::string>& more) {
+    arguments.insert(arguments.end(), more.begin(), more.end());
+  };
+  add({"--ctx-checkpoints", std::to_string(kCheckpoints)});
   const auto seeing = seeing_arguments(config, model);
-  arguments.insert(arguments.end(), seeing.begin(), seeing.end());
+  add(seeing);
   // llama.cpp would put the projector on any GPU, and takes lenders for GPUs.
   const std::uint64_t to_see = seeing.empty() ? 0 : memory_to_see(model.projector_bytes);
   const bool sees_on_gpu =
@@ -222,69 +222,61 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
   }
   const Pooling pooling = model.is_reranker ? Pooling::Rank : model.pooling;
-  const auto embedding = embedding_arguments(pooling, context, config.slots);
-  arguments.insert(arguments.end(), embedding.begin(), embedding.end());
+  add(embedding_arguments(pooling, context, config.slots));
   if (config.guesses && pooling == Pooling::None) {
     arguments.push_back(config.guesser_path.empty() ? "--guess"
                                                     : "--guesser=" + config.guesser_path);
     if (!config.mtp_path.empty()) { arguments.push_back("--mtp=" + config.mtp_path); }
   }
   if (const StatePlace& it = config.states; !it.folder.empty()) {
-    arguments.insert(arguments.end(), {"--states=" + it.folder, "--own-states=" + it.scratch,
-                                       "--states-quota=" + std::to_string(it.quota_bytes)});
+    add({"--states=" + it.folder, "--own-states=" + it.scratch,
+         "--states-quota=" + std::to_string(it.quota_bytes)});
   }
-  if (config.threads > 0) {
-    arguments.insert(arguments.end(), {"--threads", std::to_string(config.threads)});
-  }
+  if (config.threads > 0) { add({"--threads", std::to_string(config.threads)}); }
   if (on_gpu && config.card) {  // a margin alone would shift with other programs' use
     arguments.push_back("--gpu=" + std::to_string(config.card->bytes + config.card->spare_bytes));
   } else if (on_gpu) {
     arguments.emplace_back("--gpu");
   }
   if (!config.lent.empty()) {
-    const auto lending = lending_arguments(config, model);
-    arguments.insert(arguments.end(), lending.begin(), lending.end());
+    add(lending_arguments(config, model));
   } else if (!config.rpc_workers.empty()) {
-    arguments.insert(arguments.end(), {"--rpc", joined_by(config.rpc_workers, ",")});
+    add({"--rpc", joined_by(config.rpc_workers, ",")});
   } else if (on_gpu && config.card) {
     // llama.cpp would also use further cards, which nothing has checked or counted. It books the
     // projector on the wrong device if the backend was loaded after the processor's.
     const std::uint64_t margin = config.card->spare_bytes + (sees_on_gpu ? to_see : 0);
-    arguments.insert(arguments.end(), {"--device", config.card->device, "--fit-target",
-                                       std::to_string(margin >> 20U)});
+    add({"--device", config.card->device, "--fit-target", std::to_string(margin >> 20U)});
   } else if (!on_gpu) {
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.
-    arguments.insert(arguments.end(), {"--device", "none"});
+    add({"--device", "none"});
     if (copies_weights(config, model, free_bytes)) {
-      arguments.insert(arguments.end(), {"--load-mode", "none"});
+      add({"--load-mode", "none"});
     } else if (must_stay_on_disk(config, model, free_bytes)) {
       arguments.emplace_back("--no-repack");
     }
   }
-  arguments.insert(arguments.end(), config.extra_arguments.begin(), config.extra_arguments.end());
+  add(config.extra_arguments);
   return arguments;
 }
 
 bool can_read_ahead(const EngineConfig& config, const GgufSummary& model) {
   return model.pooling == Pooling::None && !model.is_recurrent &&
-         !passes_on(config, "--no-cache-prompt");
+         !passes_on(config, {"--no-cache-prompt"});
 }
 
 bool sets_thinking(const EngineConfig& config) {
-  return passes_on(config, "--reasoning") || passes_on(config, "-rea") ||
-         passes_on(config, "--reasoning-budget");
+  return passes_on(config, {"--reasoning", "-rea", "--reasoning-budget"});
 }
 
 openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& model) {
-  constexpr std::array kSamplingFlags{"--temp",  "--temperature",    "--top-p",
-                                      "--top-k", "--repeat-penalty", "--presence-penalty",
-                                      "--min-p", "--samplers",       "--sampling-seq"};
   const Family family = family_of(model.architecture);
   openai::ModelHabits habits{.thinks_unasked =
                                  model.parameters * model.files >= family.thinks_unasked_from ||
-                                 passes_on(config, "--chat-template-kwargs")};
-  if (std::ranges::any_of(kSamplingFlags, [&](const char* it) { return passes_on(config, it); })) {
+                                 passes_on(config, {"--chat-template-kwargs"})};
+  if (passes_on(config, {"--temp", "--temperature", "--top-p", "--top-k", "--repeat-penalty",
+                         "--presence-penalty", "--min-p", "--samplers", "--sampling-seq"})) {
     habits.sampling = "{}";
   } else {
     habits.sampling = family.sampling.empty() && model.has_temperature ? "{}" : family.sampling;
@@ -296,7 +288,7 @@ openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& mod
 
 std::uint32_t slots_for_one_prompt(const EngineConfig& config) {
   // llama.cpp fails an answer to a shared prompt instead of shifting its context.
-  return passes_on(config, "--context-shift") ? 1 : config.slots;
+  return passes_on(config, {"--context-shift"}) ? 1 : config.slots;
 }
 
 }  // namespace murmur::engine

@@ -58,6 +58,9 @@ struct EngineConfig {
   std::optional<split::Card> card = {};
   split::CardShare on_card = {};  ///< these follow the lent layers; without those llama.cpp chooses
   StatePlace states = {};         ///< the engine reads the key from its standard input
+
+  /// Returns whether other devices compute a part of the model.
+  [[nodiscard]] bool is_split() const { return !lent.empty() || !rpc_workers.empty(); }
 };
 
 inline constexpr std::uint64_t kGuesserTokens = 4096;

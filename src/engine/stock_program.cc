@@ -57,25 +57,6 @@ std::string why_not_runnable(const std::string& path) {
   return platform::may_run(path) ? "" : "is not executable";
 }
 
-/// Collects the arguments that a server knows.
-class KnownArguments {
- public:
-  explicit KnownArguments(const ServerFlags& flags) : flags_(flags) {}
-
-  /// Returns whether the server knows the flag.
-  bool add(const std::string& flag, const std::optional<std::string>& value = {}) {
-    if (!flags_.has(flag, value.has_value())) { return false; }
-    arguments_.push_back(flag);
-    if (value) { arguments_.push_back(*value); }
-    return true;
-  }
-  [[nodiscard]] std::vector<std::string> take() { return std::move(arguments_); }
-
- private:
-  const ServerFlags& flags_;
-  std::vector<std::string> arguments_;
-};
-
 }  // namespace
 
 ServerFlags::ServerFlags(const std::vector<std::string>& help_lines) {
@@ -172,7 +153,15 @@ std::vector<std::string> stock_arguments(EngineConfig config, const GgufSummary&
   const std::vector<std::string> extra = std::exchange(config.extra_arguments, {});
   const auto bundled =
       engine_arguments(config, model, start.socket_path, start.on_gpu, start.free_bytes);
-  KnownArguments known(flags);
+  std::vector<std::string> arguments;
+  // Returns whether the server knows the flag.
+  const auto add_known = [&](const std::string& flag,
+                             const std::optional<std::string>& value = {}) {
+    if (!flags.has(flag, value.has_value())) { return false; }
+    arguments.push_back(flag);
+    if (value) { arguments.push_back(*value); }
+    return true;
+  };
   for (std::size_t i = 1; i < bundled.size(); ++i) {  // the first is murmur's command
     const std::string& flag = bundled[i];
     std::optional<std::string> value;
@@ -181,18 +170,17 @@ std::vector<std::string> stock_arguments(EngineConfig config, const GgufSummary&
       value = bundled[++i];
     }
     if (!start.embeds && (flag == "--embeddings" || flag == "--pooling")) { continue; }
-    if (!known.add(flag, value) && flag == "--no-ui") { known.add("--no-webui"); }
+    if (!add_known(flag, value) && flag == "--no-ui") { add_known("--no-webui"); }
   }
   // Older versions have other defaults for these.
-  for (const char* const flag : {"--jinja", "--slots", "--no-context-shift"}) { known.add(flag); }
+  for (const char* const flag : {"--jinja", "--slots", "--no-context-shift"}) { add_known(flag); }
   const bool offloads = start.on_gpu || !config.rpc_workers.empty();
   // A server that cannot fit a model to its devices leaves it on the processor by default.
-  if (offloads && !flags.has("--fit", true)) { known.add("--gpu-layers", "999"); }
-  if (!offloads && !flags.has("--device", true)) { known.add("--gpu-layers", "0"); }
+  if (offloads && !flags.has("--fit", true)) { add_known("--gpu-layers", "999"); }
+  if (!offloads && !flags.has("--device", true)) { add_known("--gpu-layers", "0"); }
   if (!start.on_gpu && !devices.gpus.empty() && !devices.workers.empty()) {
-    known.add("--device", joined_by(devices.workers, ","));
+    add_known("--device", joined_by(devices.workers, ","));
   }
-  std::vector<std::string> arguments = known.take();
   arguments.insert(arguments.end(), extra.begin(), extra.end());
   return arguments;
 }
