@@ -86,13 +86,6 @@ constexpr std::array<AccessoryKind, 7> kAccessories{{{"mmproj", "an image or sou
                                                      {"dflash", "a drafter"},
                                                      {"gemma4-assistant", "a drafter"}}};
 
-std::string_view accessory_named(std::string_view said) {
-  for (const AccessoryKind& kind : kAccessories) {
-    if (kind.said == said) { return kind.name; }
-  }
-  return {};
-}
-
 /// Returns whether a key of the metadata gives a size of recurrent layers.
 bool is_about_recurrent_layers(std::string_view key) {
   // The last two are hybrid architectures that have no key of their own for it.
@@ -205,8 +198,8 @@ class HeadParser {
 
   [[nodiscard]] std::string accessory() const {
     for (const std::string& said : {type_, summary_.architecture}) {
-      const std::string_view name = accessory_named(said);
-      if (!name.empty()) { return std::string(name); }
+      const auto* const kind = std::ranges::find(kAccessories, said, &AccessoryKind::said);
+      if (kind != kAccessories.end()) { return std::string(kind->name); }
     }
     // The first file of a split model may have no tensors.
     return tensors_ == 0 && files_ < 2 ? "a vocabulary without a model" : "";
@@ -223,7 +216,6 @@ class HeadParser {
         summary_.pooling == Pooling::Rank || (summary_.pooling == Pooling::None && has_classifier_);
     summary_.context_tokens = size_of(".context_length");
     summary_.bytes = std::min(data_bytes_, size_) * files_;
-    summary_.bytes_per_token = bytes_per_token();
     note_shape();
     const std::uint64_t data_begin =
         (reader_.position() + alignment_ - 1) / alignment_ * alignment_;
@@ -242,8 +234,13 @@ class HeadParser {
     summary_.layers_sharing = size_of(".attention.shared_kv_layers");
     summary_.has_sliding_window = size_of(".attention.sliding_window") > 0;
     const std::uint64_t heads = std::max<std::uint64_t>(1, size_of(".attention.head_count"));
-    summary_.attention = heads * (size_of(".attention.key_length", summary_.width / heads) +
-                                  size_of(".attention.value_length", summary_.width / heads));
+    const auto values_of_head = [&](std::uint64_t width) {
+      return size_of(".attention.key_length", width / heads) +
+             size_of(".attention.value_length", width / heads);
+    };
+    summary_.bytes_per_token = summary_.layers * size_of(".attention.head_count_kv", heads) *
+                               values_of_head(size_of(".embedding_length")) * 2;
+    summary_.attention = heads * values_of_head(summary_.width);
     // Between a sixth and half of the layers then see the whole context.
     if (summary_.has_sliding_window) { summary_.attention /= 4; }
     if (const std::uint64_t experts = size_of(".expert_count"); experts > 0) {
@@ -283,14 +280,6 @@ class HeadParser {
   [[nodiscard]] std::uint64_t size_of(const char* suffix, std::uint64_t otherwise = 0) const {
     const auto found = sizes_.find(summary_.architecture + suffix);
     return found == sizes_.end() ? otherwise : found->second;
-  }
-
-  [[nodiscard]] std::uint64_t bytes_per_token() const {
-    const std::uint64_t heads = std::max<std::uint64_t>(1, size_of(".attention.head_count"));
-    const std::uint64_t head_length = size_of(".embedding_length") / heads;
-    const std::uint64_t values = size_of(".attention.key_length", head_length) +
-                                 size_of(".attention.value_length", head_length);
-    return size_of(".block_count") * size_of(".attention.head_count_kv", heads) * values * 2;
   }
 
   GgufReader reader_;
