@@ -19,52 +19,43 @@ Error over_limit(std::size_t bytes_max) {
   return Error{"is over the limit of " + std::to_string(bytes_max) + " bytes"};
 }
 
-Result<void> read_all_lines(int descriptor, std::size_t bytes_max, TextDecoder& decoder,
-                            std::string& text) {
-  std::string chunk(kTextChunkBytes, '\0');
-  for (std::size_t total = 0;;) {
-    const std::int64_t bytes = platform::read_some(descriptor, chunk);
-    if (bytes < 0) { return unreadable(); }
-    if (bytes == 0) { break; }
-    total += static_cast<std::size_t>(bytes);
-    if (total > bytes_max) { return over_limit(bytes_max); }
-    decoder.add({chunk.data(), static_cast<std::size_t>(bytes)});
-    if (auto moved = move_lines(decoder, text); !moved) { return moved; }
+/// Returns what `append(chunk, result)` makes of a descriptor's bytes. The last chunk is empty.
+Result<std::string> read_chunks(int descriptor, const std::string& name, std::size_t bytes_max,
+                                const auto& append) {
+  try {
+    std::string all;
+    std::string chunk(kTextChunkBytes, '\0');
+    for (std::size_t total = 0;;) {
+      const std::int64_t bytes = platform::read_some(descriptor, chunk);
+      if (bytes < 0) { return Error{name + ": " + unreadable().message}; }
+      total += static_cast<std::size_t>(bytes);
+      if (total > bytes_max) { return Error{name + ": " + over_limit(bytes_max).message}; }
+      const Result<void> appended = append({chunk.data(), static_cast<std::size_t>(bytes)}, all);
+      if (!appended) { return Error{name + ": " + appended.error().message}; }
+      if (bytes == 0) { return {boost::system::in_place_value, std::move(all)}; }
+    }
+  } catch (const std::bad_alloc&) {  // a small device may have less memory than the limit
+    return Error{name + ": does not fit into this process's memory"};
   }
-  decoder.finish();
-  return move_lines(decoder, text);
 }
 
 }  // namespace
 
 Result<std::string> read_text(int descriptor, const std::string& name, std::size_t bytes_max,
                               Alphabet alphabet, std::string_view assumed) {
-  try {
-    TextDecoder decoder(SIZE_MAX, alphabet);
-    decoder.assume(std::string(assumed));
-    std::string text;
-    const Result<void> read = read_all_lines(descriptor, bytes_max, decoder, text);
-    if (!read) { return Error{name + ": " + read.error().message}; }
-    return {boost::system::in_place_value, std::move(text)};
-  } catch (const std::bad_alloc&) {  // a small device may have less memory than the limit
-    return Error{name + ": does not fit into this process's memory"};
-  }
+  TextDecoder decoder(SIZE_MAX, alphabet);
+  decoder.assume(std::string(assumed));
+  return read_chunks(descriptor, name, bytes_max, [&](std::string_view chunk, std::string& text) {
+    chunk.empty() ? decoder.finish() : decoder.add(chunk);
+    return move_lines(decoder, text);
+  });
 }
 
 Result<std::string> read_bytes(int descriptor, const std::string& name, std::size_t bytes_max) {
-  try {
-    std::string all;
-    std::string chunk(kTextChunkBytes, '\0');
-    while (all.size() <= bytes_max) {
-      const std::int64_t bytes = platform::read_some(descriptor, chunk);
-      if (bytes < 0) { return Error{name + ": " + unreadable().message}; }
-      if (bytes == 0) { return {boost::system::in_place_value, std::move(all)}; }
-      all.append(chunk, 0, static_cast<std::size_t>(bytes));
-    }
-    return Error{name + ": " + over_limit(bytes_max).message};
-  } catch (const std::bad_alloc&) {
-    return Error{name + ": does not fit into this process's memory"};
-  }
+  return read_chunks(descriptor, name, bytes_max, [](std::string_view chunk, std::string& all) {
+    all += chunk;
+    return Result<void>();
+  });
 }
 
 Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
