@@ -3,6 +3,7 @@
 #include <ggml-alloc.h>
 #include <ggml-backend-impl.h>
 #include <ggml-backend.h>
+#include <ggml-cpp.h>
 #include <ggml-cpu.h>
 #include <ggml.h>
 
@@ -13,7 +14,6 @@
 #include <filesystem>
 #include <limits>
 #include <map>
-#include <memory>
 #include <random>
 #include <string>
 #include <string_view>
@@ -40,22 +40,11 @@ constexpr std::int64_t kBatch = 128;
 constexpr double kBatches = 4;
 constexpr double kAnswerTokens = 256;
 
-template <auto free_it>
-struct Free {
-  template <class T>
-  void operator()(T* it) const {
-    free_it(it);
-  }
-};
-using Backend = std::unique_ptr<ggml_backend, Free<ggml_backend_free>>;
-using Context = std::unique_ptr<ggml_context, Free<ggml_free>>;
-using Buffer = std::unique_ptr<ggml_backend_buffer, Free<ggml_backend_buffer_free>>;
-
 /// Returns the time that a GPU needs to multiply this many tokens by the matrices: the best of
 /// several tries, or infinity if it fails.
 double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
   const std::size_t tensors = 2 * kMatrices + 1;
-  const Context context(
+  const ggml_context_ptr context(
       ggml_init({.mem_size = tensors * ggml_tensor_overhead() + ggml_graph_overhead(),
                  .mem_buffer = nullptr,
                  .no_alloc = true}));
@@ -66,7 +55,7 @@ double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
     passed = ggml_mul_mat(context.get(), weights, passed);
   }
   ggml_build_forward_expand(graph, passed);
-  const Buffer buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
+  const ggml_backend_buffer_ptr buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
   if (buffer == nullptr) { return std::numeric_limits<double>::infinity(); }
   ggml_backend_buffer_clear(buffer.get(), 0);
 
@@ -89,14 +78,14 @@ double seconds_for(ggml_backend_t backend, std::int64_t tokens) {
 std::vector<float> sample_product(ggml_backend_t backend, ggml_type type, std::int64_t tokens) {
   constexpr std::int64_t kColumns = 512;
   constexpr std::int64_t kRows = 64;
-  const Context context(ggml_init(
+  const ggml_context_ptr context(ggml_init(
       {.mem_size = 3 * ggml_tensor_overhead() + ggml_graph_overhead(), .no_alloc = true}));
   ggml_tensor* const weights = ggml_new_tensor_2d(context.get(), type, kColumns, kRows);
   ggml_tensor* const input = ggml_new_tensor_2d(context.get(), GGML_TYPE_F32, kColumns, tokens);
   ggml_tensor* const product = ggml_mul_mat(context.get(), weights, input);
   ggml_cgraph* const graph = ggml_new_graph(context.get());
   ggml_build_forward_expand(graph, product);
-  const Buffer buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
+  const ggml_backend_buffer_ptr buffer(ggml_backend_alloc_ctx_tensors(context.get(), backend));
   if (buffer == nullptr) { return {}; }
   std::vector<float> numbers(static_cast<std::size_t>(kColumns * (kRows + tokens)));
   std::minstd_rand random;
@@ -225,8 +214,8 @@ int measure_gpu(std::size_t rank, bool has_details) {
   ggml_backend_dev_t const device = gpus[rank];
   const std::string name = ggml_backend_dev_description(device);
   const GpuMemory memory = memory_of(device);
-  const Backend gpu(ggml_backend_dev_init(device, nullptr));
-  const Backend processor(ggml_backend_cpu_init());
+  const ggml_backend_ptr gpu(ggml_backend_dev_init(device, nullptr));
+  const ggml_backend_ptr processor(ggml_backend_cpu_init());
   if (gpu == nullptr || processor == nullptr) { return 1; }
   ggml_backend_cpu_set_n_threads(processor.get(), 1);
   if (!computes_alike(gpu.get(), processor.get())) { return fail(name + " computes wrongly"); }

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine_threads.h"
 #include "platform/pictures.h"
 
 namespace murmur {
@@ -122,9 +123,7 @@ void prepare_picture(std::vector<std::uint8_t>& picture, Detail detail) {
 }
 
 void take_no_picture_urls(int& argc, char** argv) {
-  char** const end = std::remove(argv, argv + argc, std::string_view("--no-picture-urls"));
-  fetches_pictures = end == argv + argc;
-  argc = static_cast<int>(end - argv);
+  fetches_pictures = !take_switch(argc, argv, "--no-picture-urls");
 }
 
 bool may_fetch_pictures() { return fetches_pictures; }

@@ -3,24 +3,18 @@
 #include <ggml-cpu.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdlib>
 #include <numeric>
 #include <utility>
+
+#include "together/model.h"
 
 namespace murmur::guessing {
 namespace {
 
 /// Estimates the weights that a token reads. Beside its experts, a model has about a twentieth.
 double bytes_of_step(const llama_model* model) {
-  std::array<char, 64> text{};
-  const auto field = [&](const std::string& key) {
-    llama_model_meta_val_str(model, key.c_str(), text.data(), text.size());
-    return text.data();
-  };
-  const std::string family = field("general.architecture");
-  const double experts = std::strtod(field(family + ".expert_count"), nullptr);
-  const double used = std::strtod(field(family + ".expert_used_count"), nullptr);
+  const double experts = together::metadata_number(model, ".expert_count");
+  const double used = together::metadata_number(model, ".expert_used_count");
   const double share = experts > 0 ? std::min(0.05 + (used / experts), 1.0) : 1;
   return share * static_cast<double>(llama_model_size(model));
 }
@@ -51,14 +45,6 @@ bool has_gpu() {
   return false;
 }
 
-bool has_experts(const llama_model* model) {
-  std::array<char, 64> text{};
-  llama_model_meta_val_str(model, "general.architecture", text.data(), text.size());
-  const std::string key = std::string(text.data()) + ".expert_count";
-  return llama_model_meta_val_str(model, key.c_str(), text.data(), text.size()) > 0 &&
-         text[0] != '0';
-}
-
 }  // namespace
 
 std::size_t exact_guesses_of(llama_context* context) {
@@ -70,7 +56,7 @@ std::size_t exact_guesses_of(llama_context* context) {
   llama_memory_clear(llama_get_memory(context), false);
   if (!is_exact) { return 0; }
   // The probe may not give one expert eight tokens.
-  return has_experts(llama_get_model(context)) ? 6 : kLineMax;
+  return together::metadata_number(llama_get_model(context), ".expert_count") > 0 ? 6 : kLineMax;
 }
 
 StepCosts measure_steps(llama_context* context) {

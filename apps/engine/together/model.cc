@@ -8,6 +8,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "base/numbers.h"
 #include "base/time.h"
 #include "engine/families.h"
 #include "engine_threads.h"
@@ -25,6 +26,10 @@ std::string metadata(const llama_model* weights, const std::string& key) {
 }
 
 }  // namespace
+
+double metadata_number(const llama_model* weights, const char* suffix) {
+  return number_or(metadata(weights, metadata(weights, "general.architecture") + suffix), 0.0);
+}
 
 double cost_at(const llama_model* weights, double position) {
   // A layer has about 12 * width^2 weights, and attention costs about 4 * width for each position.
@@ -47,9 +52,9 @@ double Pace::layer_s() {
 
 bool can_be_shared(const llama_model* weights) {
   const std::string architecture = metadata(weights, "general.architecture");
-  const std::string experts = metadata(weights, architecture + ".expert_count");
+  const bool has_experts = metadata_number(weights, ".expert_count") > 0;
   if (architecture == "lfm3") { return false; }  // a partner's first step fails in some shapes
-  return !engine::architecture_of(architecture, !experts.empty() && experts != "0").name.empty();
+  return !engine::architecture_of(architecture, has_experts).name.empty();
 }
 
 std::string Model::signature() const {

@@ -16,6 +16,9 @@
 
 namespace murmur::together {
 
+/// Returns a number of the model's architecture, such as ".expert_count"; 0 if its file has none.
+[[nodiscard]] double metadata_number(const llama_model* weights, const char* suffix);
+
 /// Returns the time to read a token at this position, relative to the first.
 [[nodiscard]] double cost_at(const llama_model* weights, double position);
 
