@@ -47,32 +47,8 @@ Response query_response(const openai::EngineReply& said, openai::ApiFormat api_f
 
 }  // namespace
 
-Result<std::string, openai::ApiError> only_field(const std::string& body, std::string_view name) {
-  openai::JsonReader reader(body, {.depth = 2, .values = 8});
-  const auto text = reader.root()[name].text();
-  if (text && !text->empty()) { return std::string(*text); }
-  const std::string what(name);
-  return openai::ApiError{
-      .status = 400,
-      .message = reader.problem() ? reader.problem()->message : what + " is missing",
-      .param = what,
-      .code = "invalid_value"};
-}
-
 Response response_to(const Result<void>& result) {
   return result ? Response{.body = "{}"} : refused_by_node(result.error());
-}
-
-bool is_operation(Endpoint endpoint) {
-  switch (endpoint) {
-    case Endpoint::Leave:
-    case Endpoint::Keys:
-    case Endpoint::RotateKey:
-    case Endpoint::Admit:
-    case Endpoint::Rename:
-    case Endpoint::Remove: return true;
-    default: return is_device_operation(endpoint);
-  }
 }
 
 std::optional<openai::ApiError> operation_refusal(const Request& request, bool from_this_machine) {
@@ -87,32 +63,6 @@ std::optional<openai::ApiError> operation_refusal(const Request& request, bool f
                             .code = "unsupported_media_type"};
   }
   return std::nullopt;
-}
-
-void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
-                     const std::shared_ptr<Outbox>& out) {
-  MURMUR_ASSERT(is_operation(endpoint));
-  if (endpoint == Endpoint::Leave) {
-    return cluster.leave(answer_into(out, [](const Result<void>& left) {
-      return left ? Response{.body = R"({"left":true})"} : response_to(left);
-    }));
-  }
-  if (endpoint == Endpoint::Keys) {
-    return cluster.list_keys(answer_into(out, view_response<KeyListing>));
-  }
-  if (endpoint == Endpoint::RotateKey) {
-    return cluster.rotate_key(answer_into(out, view_response<KeyRotation>));
-  }
-  if (endpoint == Endpoint::Rename) { return start_renaming(request, cluster, out); }
-  const bool admits = endpoint == Endpoint::Admit;
-  const auto value = only_field(request.body, admits ? "digits" : "member");
-  if (!value) { return out->end(error_response(value.error())); }
-  if (!admits) { return cluster.remove_member(*value, answer_into(out, view_response<Removal>)); }
-  const Result<std::string> admitted = cluster.admit(*value);
-  if (!admitted) { return out->end(refused_by_node(admitted.error())); }
-  openai::JsonWriter json;
-  json.begin_object().key("admitted").value(*admitted).end_object();
-  out->end({.body = json.take()});
 }
 
 bool is_new_key(const Request& request) {
@@ -228,11 +178,20 @@ constexpr auto kModels = [](auto& view, const auto& member) {
   member("lending", view.lending, kOwnLending);
 };
 
-Response wrong_field(const openai::JsonReader& reader, const char* field, const char* missing) {
+Response wrong_field(const openai::JsonReader& reader, const std::string& field,
+                     const std::string& missing) {
   return error_response({.status = 400,
                          .message = reader.problem() ? reader.problem()->message : missing,
                          .param = field,
                          .code = "invalid_value"});
+}
+
+/// Returns the text of the only field that a body has; the error names the field.
+Result<std::string, Response> only_field(const std::string& body, const std::string& name) {
+  openai::JsonReader reader(body, {.depth = 2, .values = 8});
+  const auto text = reader.root()[name].text();
+  if (text && !text->empty()) { return std::string(*text); }
+  return wrong_field(reader, name, name + " is missing");
 }
 
 Response lend_response(const std::string& body, DeviceService& device) {
@@ -278,7 +237,7 @@ Response setup_response(const Request& request, DeviceService& device) {
   if (request.method == "POST") {
     const auto named = only_field(request.body, "step");
     const auto shown = named && *named == "join" ? only_field(request.body, "digits") : named;
-    if (!shown) { return error_response(shown.error()); }
+    if (!shown) { return shown.error(); }
     step = *named;
     digits = *shown;
   }
@@ -289,74 +248,86 @@ Response setup_response(const Request& request, DeviceService& device) {
   return {.body = out.take()};
 }
 
-Response link_response(const Result<std::string>& url) {
-  if (!url) { return response_to(url.error()); }
-  openai::JsonWriter json;
-  json.begin_object().member("url", *url).end_object();
-  return {.body = json.take()};
+/// Returns an object whose only member is this text, or the node's reason.
+Response text_response(std::string_view name, const Result<std::string>& text) {
+  if (!text) { return refused_by_node(text.error()); }
+  return {.body = openai::JsonWriter().begin_object().member(name, *text).end_object().take()};
 }
 
-}  // namespace
-
-bool is_device_operation(Endpoint endpoint) {
-  switch (endpoint) {
-    case Endpoint::PullModel:
-    case Endpoint::StopPull:
-    case Endpoint::UseModel:
-    case Endpoint::Arrange:
-    case Endpoint::Lend:
-    case Endpoint::Context:
-    case Endpoint::Chats:
-    case Endpoint::Setup:
-    case Endpoint::OpenToPhones:
-    case Endpoint::RenewPhoneLink:
-    case Endpoint::CloseToPhones: return true;
-    default: return false;
-  }
+void start_widening(const Request& request, DeviceService& device,
+                    const std::shared_ptr<Outbox>& out) {
+  openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
+  const auto tokens = reader.root()["tokens"].whole_number(1, 1U << 20U);
+  if (!tokens) { return out->end(wrong_field(reader, "tokens", "tokens is missing")); }
+  device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out, response_to));
 }
 
-void start_device_operation(Endpoint endpoint, const Request& request, DeviceService& device,
-                            const std::shared_ptr<Outbox>& out) {
-  MURMUR_ASSERT(is_device_operation(endpoint));
-  if (endpoint == Endpoint::StopPull) {
-    device.stop_pull();
-    return out->end(response_to(Result<void>()));
-  }
-  if (endpoint == Endpoint::Lend) { return out->end(lend_response(request.body, device)); }
-  if (endpoint == Endpoint::Chats) { return out->end(chats_response(request, device)); }
-  if (endpoint == Endpoint::Context) {
-    openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
-    const auto tokens = reader.root()["tokens"].whole_number(1, 1U << 20U);
-    if (!tokens) { return out->end(wrong_field(reader, "tokens", "tokens is missing")); }
-    return device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out, response_to));
-  }
-  if (endpoint == Endpoint::Setup) { return out->end(setup_response(request, device)); }
-  if (endpoint == Endpoint::CloseToPhones) {
-    return out->end(response_to(device.close_to_phones()));
-  }
-  if (endpoint == Endpoint::RenewPhoneLink) {
-    return out->end(link_response(device.renew_phone_link()));
-  }
-  if (endpoint == Endpoint::OpenToPhones) {
-    if (request.method == "POST") { return out->end(link_response(device.open_to_phones())); }
-    return out->end(
-        link_response(Result<std::string>(boost::system::in_place_value, device.phone_link())));
-  }
+void start_arranging(const Request& request, DeviceService& device,
+                     const std::shared_ptr<Outbox>& out) {
   const auto name = only_field(request.body, "model");
   openai::JsonReader body(request.body, {.depth = 2, .values = 8});
   const bool is_post = request.method == "POST";
   const bool cancels = is_post && body.root()["cancel"].boolean().value_or(false);
-  if (endpoint == Endpoint::Arrange && (name || cancels || !is_post)) {
-    const ArrangeRequest wish{query_value(request.query, "language"),
-                              query_value(request.query, "first") == "true",
-                              is_post && !cancels ? *name : "", cancels};
-    return device.arrange(wish, answer_into(out, [](const Result<std::string>& json) {
-                            return json ? Response{.body = *json} : response_to(json.error());
-                          }));
+  if (is_post && !cancels && !name) { return out->end(name.error()); }
+  const ArrangeRequest wish{query_value(request.query, "language"),
+                            query_value(request.query, "first") == "true",
+                            is_post && !cancels ? *name : "", cancels};
+  device.arrange(wish, answer_into(out, [](const Result<std::string>& json) {
+                   return json ? Response{.body = *json} : response_to(json.error());
+                 }));
+}
+
+}  // namespace
+
+void start_operation(Operation operation, const Request& request, const ServerContext& context,
+                     const std::shared_ptr<Outbox>& out) {
+  using enum Operation;
+  ClusterService& cluster = context.cluster;
+  DeviceService* const device = context.device;
+  const auto with_field = [&](const std::string& name, const auto& start) {
+    const auto text = only_field(request.body, name);
+    text ? start(*text) : out->end(text.error());
+  };
+  switch (operation) {
+    case Leave:
+      return cluster.leave(answer_into(out, [](const Result<void>& left) {
+        return left ? Response{.body = R"({"left":true})"} : response_to(left);
+      }));
+    case Keys: return cluster.list_keys(answer_into(out, view_response<KeyListing>));
+    case RotateKey: return cluster.rotate_key(answer_into(out, view_response<KeyRotation>));
+    case Rename: return start_renaming(request, cluster, out);
+    case Admit:
+      return with_field("digits", [&](const std::string& digits) {
+        out->end(text_response("admitted", cluster.admit(digits)));
+      });
+    case Remove:
+      return with_field("member", [&](const std::string& member) {
+        cluster.remove_member(member, answer_into(out, view_response<Removal>));
+      });
+    case PullModel:
+      return with_field("model", [&](const std::string& model) {
+        out->end(response_to(device->pull_model(model)));
+      });
+    case UseModel:
+      return with_field("model", [&](const std::string& model) {
+        device->use_model(model, answer_into(out, response_to));
+      });
+    case StopPull:
+      device->stop_pull();
+      return out->end(response_to(Result<void>()));
+    case Arrange: return start_arranging(request, *device, out);
+    case Lend: return out->end(lend_response(request.body, *device));
+    case Context: return start_widening(request, *device, out);
+    case Chats: return out->end(chats_response(request, *device));
+    case Setup: return out->end(setup_response(request, *device));
+    case OpenToPhones:
+      if (request.method == "POST") {
+        return out->end(text_response("url", device->open_to_phones()));
+      }
+      return out->end(text_response("url", {boost::system::in_place_value, device->phone_link()}));
+    case RenewPhoneLink: return out->end(text_response("url", device->renew_phone_link()));
+    case CloseToPhones: return out->end(response_to(device->close_to_phones()));
   }
-  if (!name) { return out->end(error_response(name.error())); }
-  if (endpoint == Endpoint::PullModel) { return out->end(response_to(device.pull_model(*name))); }
-  device.use_model(*name, answer_into(out, response_to));
 }
 
 std::string to_json(const ModelsView& view) {

@@ -17,14 +17,9 @@
 namespace murmur::http {
 
 // Operations for the node's owner, on the node's own machine: leave the cluster, list its keys,
-// change them, admit a device, remove or rename a member.
+// change them, admit a device, remove or rename a member. Others are on the node's own device: get
+// a model, use it, lend memory, open the page to phones.
 
-/// Returns whether the endpoint is an operation, whose answer may have to wait for other nodes.
-[[nodiscard]] bool is_operation(Endpoint endpoint);
-
-/// Returns the text of the only field that a body has; the error names the field.
-[[nodiscard]] Result<std::string, openai::ApiError> only_field(const std::string& body,
-                                                               std::string_view name);
 /// Returns an empty object, or the node's reason as a 409.
 [[nodiscard]] Response response_to(const Result<void>& result);
 
@@ -35,9 +30,8 @@ namespace murmur::http {
                                                                 bool from_this_machine);
 
 /// Starts the operation. Its whole response goes into the outbox, now or later, if that still
-/// exists: an operation that has begun continues without its client. Requires
-/// is_operation(endpoint), and not is_device_operation().
-void start_operation(Endpoint endpoint, Request request, ClusterService& cluster,
+/// exists: an operation that has begun continues without its client.
+void start_operation(Operation operation, const Request& request, const ServerContext& context,
                      const std::shared_ptr<Outbox>& out);
 
 /// Returns whether a member orders this one to take a new key, which only the server for peers
@@ -51,14 +45,6 @@ void start_query(Request request, NodeService& service, const std::shared_ptr<Ou
 
 /// Returns the response for an operation that takes too long; it may still complete.
 [[nodiscard]] Response operation_timeout();
-
-// Operations on the node's own device: get a model, use it, lend memory, open the page to phones.
-
-[[nodiscard]] bool is_device_operation(Endpoint endpoint);
-/// Starts the operation; its response goes into the outbox as for start_operation(). Requires
-/// is_device_operation(endpoint).
-void start_device_operation(Endpoint endpoint, const Request& request, DeviceService& device,
-                            const std::shared_ptr<Outbox>& out);
 
 [[nodiscard]] std::string to_json(const ModelsView& view);
 /// Does the reverse. Returns nothing if the text is no list of models.

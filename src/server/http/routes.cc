@@ -62,24 +62,32 @@ constexpr std::array kRoutes{
     Route{kVerdictPath, Endpoint::Verdict, "POST"},
     Route{"/murmur/peers", Endpoint::Peers, "GET, HEAD"},
     Route{"/murmur/events", Endpoint::Events, "GET, HEAD"},
-    Route{"/murmur/keys", Endpoint::Keys, "GET, HEAD"},
-    Route{"/murmur/keys/rotate", Endpoint::RotateKey, "POST"},
-    Route{"/murmur/admit", Endpoint::Admit, "POST"},
-    Route{"/murmur/remove", Endpoint::Remove, "POST"},
-    Route{"/murmur/rename", Endpoint::Rename, "POST"},
-    Route{"/murmur/leave", Endpoint::Leave, "POST"},
     Route{"/murmur/models", Endpoint::DeviceModels, "GET, HEAD"},
-    Route{"/murmur/models/pull", Endpoint::PullModel, "POST"},
-    Route{"/murmur/models/stop", Endpoint::StopPull, "POST"},
-    Route{"/murmur/models/use", Endpoint::UseModel, "POST"},
-    Route{"/murmur/arrangements", Endpoint::Arrange, "GET, HEAD, POST"},
-    Route{"/murmur/lend", Endpoint::Lend, "POST"},
-    Route{"/murmur/context", Endpoint::Context, "POST"},
-    Route{"/murmur/chats", Endpoint::Chats, "GET, HEAD, POST"},
-    Route{"/murmur/setup", Endpoint::Setup, "GET, HEAD, POST"},
-    Route{"/murmur/phone", Endpoint::OpenToPhones, "GET, HEAD, POST"},
-    Route{"/murmur/phone/renew", Endpoint::RenewPhoneLink, "POST"},
-    Route{"/murmur/phone/close", Endpoint::CloseToPhones, "POST"},
+};
+
+struct OperationRoute {
+  std::string_view path;
+  Operation operation;
+  std::string_view allow;
+};
+constexpr std::array kOperations{
+    OperationRoute{"/murmur/keys", Operation::Keys, "GET, HEAD"},
+    OperationRoute{"/murmur/keys/rotate", Operation::RotateKey, "POST"},
+    OperationRoute{"/murmur/admit", Operation::Admit, "POST"},
+    OperationRoute{"/murmur/remove", Operation::Remove, "POST"},
+    OperationRoute{"/murmur/rename", Operation::Rename, "POST"},
+    OperationRoute{"/murmur/leave", Operation::Leave, "POST"},
+    OperationRoute{"/murmur/models/pull", Operation::PullModel, "POST"},
+    OperationRoute{"/murmur/models/stop", Operation::StopPull, "POST"},
+    OperationRoute{"/murmur/models/use", Operation::UseModel, "POST"},
+    OperationRoute{"/murmur/arrangements", Operation::Arrange, "GET, HEAD, POST"},
+    OperationRoute{"/murmur/lend", Operation::Lend, "POST"},
+    OperationRoute{"/murmur/context", Operation::Context, "POST"},
+    OperationRoute{"/murmur/chats", Operation::Chats, "GET, HEAD, POST"},
+    OperationRoute{"/murmur/setup", Operation::Setup, "GET, HEAD, POST"},
+    OperationRoute{"/murmur/phone", Operation::OpenToPhones, "GET, HEAD, POST"},
+    OperationRoute{"/murmur/phone/renew", Operation::RenewPhoneLink, "POST"},
+    OperationRoute{"/murmur/phone/close", Operation::CloseToPhones, "POST"},
 };
 
 Response no_such_path(std::string_view path) {
@@ -115,6 +123,8 @@ bool allows(const Route& route, std::string_view method) {
 std::optional<Route> find(std::string_view path) {
   const auto* const own = std::ranges::find(kRoutes, path, &Route::path);
   if (own != kRoutes.end()) { return *own; }
+  const auto* const operation = std::ranges::find(kOperations, path, &OperationRoute::path);
+  if (operation != kOperations.end()) { return Route{path, Endpoint::Operation, operation->allow}; }
   if (relay_format(path)) { return Route{path, Endpoint::Relay, "POST"}; }
   if (const QueryRoute* query = query_route(path)) {
     return Route{path, Endpoint::Query, query->allow};
@@ -138,6 +148,11 @@ bool is_known(std::string_view path) {
 }
 
 }  // namespace
+
+std::optional<Operation> operation_at(std::string_view path) {
+  const auto* const found = std::ranges::find(kOperations, path, &OperationRoute::path);
+  return found == kOperations.end() ? std::nullopt : std::optional(found->operation);
+}
 
 std::string known_path(std::string_view path) {
   std::string one;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -69,14 +70,19 @@ enum class Endpoint {
   Health,
   Metrics,
   Peers,
-  Events,  ///< a stream of changes in the cluster
+  Events,        ///< a stream of changes in the cluster
+  DeviceModels,  ///< the models of this device, and those that it can get
+  Operation,     ///< for the node's owner; operation_at() says which one
+};
+
+/// The answer to an operation may have to wait for other nodes (admin/operation.h).
+enum class Operation {
   Keys,
   RotateKey,
   Admit,   ///< a device that wants to join
   Remove,  ///< a member
   Rename,  ///< a member
   Leave,
-  DeviceModels,  ///< the models of this device, and those that it can get
   PullModel,
   StopPull,
   UseModel,
@@ -89,6 +95,9 @@ enum class Endpoint {
   RenewPhoneLink,
   CloseToPhones,
 };
+
+/// Returns the operation that has this path, if there is one.
+[[nodiscard]] std::optional<Operation> operation_at(std::string_view path);
 
 /// Corrects a path whose base URL has a slash or `/v1` too many or too few. Returns any other path
 /// unchanged.

@@ -245,7 +245,7 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
     co_return co_await operate(*endpoint, std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Events && !framing.head_only) {
     co_return co_await tell_events(std::move(framing));
-  } else if (is_operation(*endpoint)) {
+  } else if (*endpoint == Endpoint::Operation) {
     const auto not_done = operation_refusal(request, is_here);
     if (!not_done) {
       co_return co_await operate(*endpoint, std::move(request), std::move(framing));
@@ -288,23 +288,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
     case Endpoint::Query:
     case Endpoint::Upload:
     case Endpoint::Verdict:
-    case Endpoint::Keys:
-    case Endpoint::RotateKey:
-    case Endpoint::Admit:
-    case Endpoint::Remove:
-    case Endpoint::Rename:
-    case Endpoint::PullModel:
-    case Endpoint::StopPull:
-    case Endpoint::UseModel:
-    case Endpoint::Arrange:
-    case Endpoint::Lend:
-    case Endpoint::Context:
-    case Endpoint::Chats:
-    case Endpoint::Setup:
-    case Endpoint::OpenToPhones:
-    case Endpoint::RenewPhoneLink:
-    case Endpoint::CloseToPhones:
-    case Endpoint::Leave: break;
+    case Endpoint::Operation: break;
   }
   MURMUR_ASSERT(false);  // these do something, so they are answered elsewhere
   return {};
@@ -400,19 +384,18 @@ asio::awaitable<bool> Session::tell_events(Framing framing) {
 asio::awaitable<bool> Session::operate(Endpoint endpoint, Request request, Framing framing) {
   const auto outbox =
       std::make_shared<Outbox>(stream_.get_executor(), context_->limits.unsent_bytes, [] {});
+  const std::optional<Operation> operation = operation_at(request.path);
   // Loading has limits of its own, and a split model's weights may cross a slow network.
   const Duration time_max =
-      endpoint == Endpoint::UseModel ? std::chrono::hours(24) : context_->limits.operation;
+      operation == Operation::UseModel ? std::chrono::hours(24) : context_->limits.operation;
   const auto give_up_at = Clock::now() + time_max;
   begin_exchange(*outbox);
-  if (endpoint == Endpoint::Query) {
+  if (operation) {
+    start_operation(*operation, request, *context_, outbox);
+  } else if (endpoint == Endpoint::Query) {
     start_query(std::move(request), context_->service, outbox);
-  } else if (endpoint == Endpoint::Verdict) {
-    start_verdict(request, context_->service, outbox);
-  } else if (is_device_operation(endpoint)) {
-    start_device_operation(endpoint, request, *context_->device, outbox);
   } else {
-    start_operation(endpoint, std::move(request), context_->cluster, outbox);
+    start_verdict(request, context_->service, outbox);
   }
   while (!outbox->whole() && !outbox->broken() && Clock::now() < give_up_at) {
     co_await outbox->wait(give_up_at);
