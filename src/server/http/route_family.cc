@@ -7,20 +7,15 @@
 
 namespace murmur::http {
 
-FamilyConnection::FamilyConnection(Session& session, Framing framing, std::size_t next_family)
+FamilyConnection::FamilyConnection(Session& session, Framing framing)
     : session_(session),
       framing_(std::move(framing)),
-      next_family_(next_family),
       signal_(std::make_shared<Outbox>(session.stream_.get_executor(), 0, [] {})) {}
 
 ServerContext& FamilyConnection::context() { return *session_.context_; }
 
 asio::awaitable<bool> FamilyConnection::respond(Response response) {
   return session_.respond(std::move(response), framing_);
-}
-
-asio::awaitable<bool> FamilyConnection::pass_on(Request request) {
-  return session_.dispatch(std::move(request), framing_, next_family_);
 }
 
 asio::awaitable<bool> FamilyConnection::begin(std::string_view content_type,

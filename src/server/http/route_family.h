@@ -17,9 +17,9 @@ namespace murmur::http {
 
 struct ServerContext;
 
-/// A client's connection, during the answer to one request. The answer is either respond(),
-/// pass_on(), or begin(), any number of send() and end(). Those that return a bool say whether the
-/// connection can continue; after false, return false. Arguments must outlive each coroutine.
+/// A client's connection, during the answer to one request. The answer is either respond(), or
+/// begin(), any number of send() and end(). Those that return a bool say whether the connection can
+/// continue; after false, return false. Arguments must outlive each coroutine.
 class Connection {
  public:
   virtual ~Connection() = default;
@@ -27,8 +27,6 @@ class Connection {
   [[nodiscard]] virtual ServerContext& context() = 0;
 
   [[nodiscard]] virtual asio::awaitable<bool> respond(Response response) = 0;
-  /// Answers as if this family did not exist: by a later family, or by the server's own routes.
-  [[nodiscard]] virtual asio::awaitable<bool> pass_on(Request request) = 0;
 
   /// Sends the head of a 200 whose body comes in pieces. `more_headers` are complete lines. A body
   /// that is left without end() is broken off, so that no client takes it for complete.
@@ -72,12 +70,10 @@ class Session;
 /// Lends a session to a family of routes, for one request.
 class FamilyConnection final : public Connection {
  public:
-  /// `next_family` is the index of the first family that pass_on() asks.
-  FamilyConnection(Session& session, Framing framing, std::size_t next_family);
+  FamilyConnection(Session& session, Framing framing);
 
   [[nodiscard]] ServerContext& context() override;
   [[nodiscard]] asio::awaitable<bool> respond(Response response) override;
-  [[nodiscard]] asio::awaitable<bool> pass_on(Request request) override;
   [[nodiscard]] asio::awaitable<bool> begin(std::string_view content_type,
                                             std::string_view more_headers) override;
   void announce(std::uint64_t bytes) override;
@@ -91,7 +87,6 @@ class FamilyConnection final : public Connection {
 
   Session& session_;
   Framing framing_;
-  std::size_t next_family_;
   std::string length_header_;
   std::shared_ptr<Outbox> signal_;  // holds no bytes: it only wakes and breaks
 };

@@ -197,7 +197,7 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = error_response(proposals_only());
   } else {
     if (needs_fresh_models(request, context_->service)) { co_await look_for_models(request); }
-    co_return co_await dispatch(std::move(request), std::move(framing), 0);
+    co_return co_await dispatch(std::move(request), std::move(framing));
   }
   co_return co_await respond(std::move(response), std::move(framing));
 }
@@ -224,11 +224,11 @@ void Session::note_failure(const Response& response) {
   note_failure(openai::to_failure(response.status, response.body, "").message);
 }
 
-asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::size_t family) {
-  for (; family < context_->families.size() && !context_->proposals_only; ++family) {
-    if (!context_->families[family]->takes(request)) { continue; }
-    FamilyConnection connection(*this, std::move(framing), family + 1);
-    co_return co_await context_->families[family]->answer(std::move(request), connection);
+asio::awaitable<bool> Session::dispatch(Request request, Framing framing) {
+  for (RouteFamily* const family : context_->families) {
+    if (context_->proposals_only || !family->takes(request)) { continue; }
+    FamilyConnection connection(*this, std::move(framing));
+    co_return co_await family->answer(std::move(request), connection);
   }
   Response response;
   const bool is_here = visitor_.from_this_machine && !came_by_proxy(request, visitor_.own_port);
@@ -237,7 +237,7 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing, std::s
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
   } else if (request.path == "/api/pull" && context_->device != nullptr) {
-    FamilyConnection connection(*this, std::move(framing), family);
+    FamilyConnection connection(*this, std::move(framing));
     co_return co_await answer_pull(std::move(request), connection, is_here);
   } else if (*endpoint == Endpoint::Upload) {
     co_return co_await upload(std::move(request), std::move(framing));
@@ -312,7 +312,7 @@ asio::awaitable<bool> Session::converse(Endpoint endpoint, Request request, Fram
   usage_.enter(Phase::Waits);
   auto files = co_await take_files(request, *context_, memory);
   if (files && !files->empty()) {
-    FamilyConnection connection(*this, framing, 0);
+    FamilyConnection connection(*this, framing);
     auto refused = co_await load_stored_files(*files, request, connection, memory);
     if (refused) { files = *std::move(refused); }
   }

@@ -72,9 +72,8 @@ class Session : public std::enable_shared_from_this<Session> {
   /// Logs why the current request has failed, unless that was done.
   void note_failure(const std::string& cause);
   void note_failure(const Response& response);
-  /// Answers by the first family from `family` on that takes the request, or by an own route.
-  [[nodiscard]] asio::awaitable<bool> dispatch(Request request, Framing framing,
-                                               std::size_t family);
+  /// Answers by the first family that takes the request, or by an own route.
+  [[nodiscard]] asio::awaitable<bool> dispatch(Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> respond(Response response, Framing framing);
   [[nodiscard]] asio::awaitable<bool> converse(Endpoint endpoint, Request request, Framing framing);
   [[nodiscard]] asio::awaitable<bool> upload(Request request, Framing framing);

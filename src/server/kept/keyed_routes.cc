@@ -1,5 +1,6 @@
 #include "server/kept/keyed_routes.h"
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <functional>
@@ -62,9 +63,6 @@ class WatchedConnection final : public Connection {
     on_status_(response.status);
     if (response.status == 200) { response.more_headers += header_lines_; }
     return inner_.respond(std::move(response));
-  }
-  asio::awaitable<bool> pass_on(Request request) override {
-    return inner_.pass_on(std::move(request));
   }
   asio::awaitable<bool> begin(std::string_view content_type,
                               std::string_view more_headers) override {
@@ -205,11 +203,11 @@ asio::awaitable<bool> KeyedRoutes::make_durable(Request request, Answer opened,
     answers_.drop(opened);
   };
   WatchedConnection watched(connection, is_repeat ? kReplayedHeaderLine : "", on_status);
-  for (RouteFamily* const family : connection.context().families) {
-    if (family == this || !family->takes(request)) { continue; }
-    co_return co_await family->answer(std::move(request), watched);
-  }
-  co_return co_await connection.pass_on(std::move(request));
+  const std::vector<RouteFamily*>& families = connection.context().families;
+  const auto family = std::ranges::find_if(
+      families, [&](const RouteFamily* it) { return it != this && it->takes(request); });
+  MURMUR_ASSERT(family != families.end());  // a server with a JobService has both kinds of work
+  co_return co_await (*family)->answer(std::move(request), watched);
 }
 
 }  // namespace murmur::http
