@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/join.hpp>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -112,12 +113,8 @@ json::object model_object(const std::string& name, const NodeService::Status& st
 }  // namespace
 
 openai::ApiError model_not_found(const NodeService::Status& status) {
-  std::string names;
-  for (const std::string& name : model_names(status)) {
-    names += (names.empty() ? "" : ", ") + name;
-  }
   return {.status = 404,
-          .message = say("no_such_model", names),
+          .message = say("no_such_model", boost::join(model_names(status), ", ")),
           .param = "model",
           .code = "model_not_found"};
 }

@@ -48,14 +48,13 @@ class DocumentService {
   struct File {
     std::string owner;  ///< see Request::owner; no other one gets its document
     std::string name;   ///< may be empty; the content decides the format first
-    /// May be empty. kPlainText says that the bytes are text, whatever they look like.
+    /// May be empty. "text/plain" says that the bytes are text, whatever they look like.
     std::string media_type;
     std::string bytes;
     std::string stored_id = {};  ///< under /v1/files, if it is from there; it then gets no other id
     /// It is in an earlier turn: if it was refused then, that may be repeated without an attempt.
     bool is_repeated = false;
   };
-  static constexpr std::string_view kPlainText = "text/plain";
 
   /// Reads a file. `done` is called once, after add() has returned, and never after the Pending is
   /// destroyed.

@@ -262,9 +262,7 @@ std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKey
 
 bool says_json(const Request& request) {
   std::string_view type = request.content_type;
-  type = type.substr(0, type.find(';'));
-  while (type.ends_with(' ') || type.ends_with('\t')) { type.remove_suffix(1); }
-  return boost::beast::iequals(type, "application/json");
+  return header_token(take_before(type, ";")) == "application/json";
 }
 
 bool asks_for_proposal(const Request& request) {

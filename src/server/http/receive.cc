@@ -168,7 +168,7 @@ struct Source {
   ServerContext& context;
   ConnectionUsage& usage;
   bool too_slow = false;
-  std::function<void()> extend_time = {};
+  std::function<void()> extend_time = [] {};
   std::size_t bytes_in_time = 0;  // since the time was last extended
 
   /// Returns why reading stops although the client may still be sending.
@@ -247,9 +247,7 @@ class ParsedStream final : public BodyStream {
  public:
   ParsedStream(std::unique_ptr<Parser> parser, const Source& source)
       : parser_(std::move(parser)),
-        source_{source.stream, source.buffer, source.context, source.usage} {
-    source_.extend_time = [] {};
-  }
+        source_{source.stream, source.buffer, source.context, source.usage} {}
 
   asio::awaitable<Result<std::string, Response>> read() override {
     source_.usage.enter(Phase::Sends);
@@ -276,8 +274,17 @@ class ParsedStream final : public BodyStream {
   bool is_invited_ = false;
 };
 
-asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
-  const Limits& limits = source.context.limits;
+}  // namespace
+
+asio::awaitable<Result<Request, ReceiveFailure>> receive(Stream& stream, beast::flat_buffer& buffer,
+                                                         ServerContext& context,
+                                                         ConnectionUsage& usage) {
+  Source source{stream, buffer, context, usage};
+  net::Watchdog deadline = deadline_for(source);
+  source.extend_time = [&deadline] { deadline.sign_of_life(); };
+  deadline.start(context.limits.receive);
+
+  const Limits& limits = context.limits;
   auto owned_parser = std::make_unique<Parser>();
   Parser& parser = *owned_parser;
   parser.header_limit(static_cast<std::uint32_t>(limits.header_bytes));
@@ -289,21 +296,19 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
 
   Request request = to_request(parser.get());
   const bool is_stream =
-      request.method == "POST" && request.path == kFilesPath && source.context.jobs != nullptr;
-  const std::size_t bytes_max = is_stream ? kFormBytesMax : body_bytes_max(request, source.context);
+      request.method == "POST" && request.path == kFilesPath && context.jobs != nullptr;
+  const std::size_t bytes_max = is_stream ? kFormBytesMax : body_bytes_max(request, context);
   if (parser.content_length().value_or(0) > bytes_max) {
     co_return is_stream ? form_too_large(parser.get()) : too_large(parser.get(), bytes_max);
   }
   parser.body_limit(bytes_max);
-  if (auto stranger = stranger_told_off(request, source.context)) {
-    co_return std::move(*stranger);
-  }
-  request.owner = owner_of(request, source.context.keys);
+  if (auto stranger = stranger_told_off(request, context)) { co_return std::move(*stranger); }
+  request.owner = owner_of(request, context.keys);
   if (is_stream) {
     request.stream = std::make_shared<ParsedStream>(std::move(owned_parser), source);
     co_return request;
   }
-  const bool is_invited = co_await invite_body(parser, source.stream);
+  const bool is_invited = co_await invite_body(parser, stream);
   if (!is_invited) { co_return ReceiveFailure{}; }
   const auto body_ec = co_await read_until(has_body, parser, source);
   if (body_ec == bhttp::error::body_limit) { co_return too_large(parser.get(), bytes_max); }
@@ -315,18 +320,6 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive_from(Source& source) {
   // The replacement of a broken character is longer than the original.
   if (request.body.size() > bytes_max) { co_return too_large(parser.get(), bytes_max); }
   co_return request;
-}
-
-}  // namespace
-
-asio::awaitable<Result<Request, ReceiveFailure>> receive(Stream& stream, beast::flat_buffer& buffer,
-                                                         ServerContext& context,
-                                                         ConnectionUsage& usage) {
-  Source source{stream, buffer, context, usage};
-  net::Watchdog deadline = deadline_for(source);
-  source.extend_time = [&deadline] { deadline.sign_of_life(); };
-  deadline.start(context.limits.receive);
-  co_return co_await receive_from(source);
 }
 
 }  // namespace murmur::http

@@ -1,5 +1,6 @@
 #include "server/http/room.h"
 
+#include <functional>
 #include <vector>
 
 #include "server/http/session.h"
@@ -7,45 +8,28 @@
 namespace murmur::http {
 namespace {
 
-/// The connections that may be closed, and what each uses.
-struct Candidates {
+/// Returns the connection to close for a limit; `amount_of` says how much of it each one uses.
+/// Spares those that use nothing. Returns null if there is no other.
+Session* choose_session(const ServerContext& context, const auto& amount_of) {
   std::vector<Session*> sessions;
   std::vector<net::EvictionCandidate> claims;
-
-  void add(Session& session, const net::EvictionCandidate& claim) {
-    sessions.push_back(&session);
-    claims.push_back(claim);
-  }
-  [[nodiscard]] Session* choose() const {
-    return claims.empty() ? nullptr : sessions[net::choose_to_close(claims)];
-  }
-};
-
-Session* choose_by_connections(const ServerContext& context) {
-  Candidates candidates;
-  for (Session* session : context.sessions) {
-    const Phase phase = session->usage().phase();
-    if (phase == Phase::Waits || phase == Phase::Gone) { continue; }
-    candidates.add(*session, session->usage().claim());
-  }
-  return candidates.choose();
-}
-
-Session* choose_by_memory(const ServerContext& context) {
-  Candidates candidates;
   for (Session* session : context.sessions) {
     net::EvictionCandidate claim = session->usage().claim();
-    claim.amount = session->usage().held();
-    if (claim.amount > 0) { candidates.add(*session, claim); }
+    claim.amount = amount_of(session->usage());
+    if (claim.amount == 0) { continue; }
+    sessions.push_back(session);
+    claims.push_back(claim);
   }
-  return candidates.choose();
+  return claims.empty() ? nullptr : sessions[net::choose_to_close(claims)];
 }
 
 }  // namespace
 
 bool make_room_for_connection(ServerContext& context) {
   if (context.sessions.size() < context.limits.connections) { return true; }
-  Session* const chosen = choose_by_connections(context);
+  Session* const chosen = choose_session(context, [](const ConnectionUsage& usage) {
+    return usage.phase() == Phase::Waits || usage.phase() == Phase::Gone ? 0U : 1U;
+  });
   if (chosen == nullptr) { return false; }
   chosen->give_up_place();
   return true;
@@ -53,7 +37,7 @@ bool make_room_for_connection(ServerContext& context) {
 
 void make_room_in_memory(ServerContext& context) {
   while (context.held_bytes > context.limits.held_bytes_in_all) {
-    choose_by_memory(context)->give_up_memory();
+    choose_session(context, std::mem_fn(&ConnectionUsage::held))->give_up_memory();
   }
 }
 

@@ -10,31 +10,12 @@
 #include "server/http/room.h"
 
 namespace murmur::http {
-namespace {
-
-namespace beast = boost::beast;
-
-/// A completion condition: write everything. Records the client's progress in reading.
-class Progress {
- public:
-  explicit Progress(ConnectionUsage& usage) : usage_(usage) {}
-  std::size_t operator()(const beast::error_code& ec, std::size_t written) {
-    usage_.moved(written - std::exchange(written_, written));
-    return asio::transfer_all()(ec, written);
-  }
-
- private:
-  ConnectionUsage& usage_;
-  std::size_t written_ = 0;
-};
-
-}  // namespace
 
 asio::awaitable<bool> send(Stream& stream, std::string_view bytes, ServerContext& context,
                            ConnectionUsage& usage) {
   const Phase before = usage.phase();
   // The kernel takes everything at once, unless the client is slow to read what came before.
-  beast::error_code failed;  // async_write fails in the same way
+  boost::beast::error_code failed;  // async_write fails in the same way
   const std::size_t taken = stream.socket().write_some(asio::buffer(bytes), failed);
   if (taken < bytes.size()) {
     usage.enter(Phase::Reads);
@@ -42,8 +23,13 @@ asio::awaitable<bool> send(Stream& stream, std::string_view bytes, ServerContext
     make_room_in_memory(context);
   }
   stream.expires_after(context.limits.send);
-  const auto [ec, n] = co_await asio::async_write(stream, asio::buffer(bytes.substr(taken)),
-                                                  Progress(usage), kNoThrow);
+  // A completion condition: write everything. Records the client's progress in reading.
+  auto progress = [&usage, known = std::size_t{0}](const auto& error, std::size_t written) mutable {
+    usage.moved(written - std::exchange(known, written));
+    return asio::transfer_all()(error, written);
+  };
+  const auto [ec, n] =
+      co_await asio::async_write(stream, asio::buffer(bytes.substr(taken)), progress, kNoThrow);
   usage.enter(before);
   co_return !ec;
 }
