@@ -21,33 +21,44 @@ constexpr auto kListEvery = std::chrono::seconds(5);
 /// What the engine needs beside the file, as measured with the recommended reranker.
 constexpr std::uint64_t kRerankerBufferBytes = 170'000'000;
 
-}  // namespace
-
-DeviceModels::DeviceModels(boost::asio::any_io_executor executor, std::string folder,
-                           std::string reranker)
-    : folder_(std::move(folder)),
-      reranker_(std::move(reranker)),
-      pulls_(std::move(executor), folder_, [this] { forget_view(); }) {}
-
-http::ModelsView DeviceModels::view(const std::string& used,
-                                    const std::function<ModelRoom()>& room) {
-  if (Clock::now() >= list_again_at_ || listed_for_ != used) {
-    const bool is_inside =
-        std::ranges::any_of(models::Store(folder_).models(),
-                            [&](const auto& model) { return is_same_file(model.path, used); });
-    if (!used.empty() && !is_inside) { outside_.insert(used); }
-    listed_ = list_.view(room(), used, outside_);
-    listed_.rerankers = list_helpers(false);
-    listed_.embedders = list_helpers(true);
-    listed_for_ = used;
-    list_again_at_ = Clock::now() + kListEvery;
-  }
-  http::ModelsView now = listed_;
-  now.pull = pulls_.view();
-  return now;
+http::OwnLendingView own_lending_view(const LendingStatus& status) {
+  http::OwnLendingView view;
+  view.bytes = status.limit_bytes;
+  view.obstacle = status.obstacle;
+  if (!status.lease) { return view; }
+  view.head = status.lease->head;
+  view.model = status.lease->terms.model;
+  view.layers = status.lease->terms.layers;
+  view.held_bytes = status.lease->terms.bytes;
+  return view;
 }
 
-std::vector<http::ModelView> DeviceModels::list_helpers(bool embed) {
+}  // namespace
+
+DeviceControl::DeviceControl(const boost::asio::any_io_executor& executor,
+                             std::string models_folder, std::string reranker, HostedModel& own,
+                             Process process)
+    : folder_(std::move(models_folder)),
+      reranker_(std::move(reranker)),
+      pulls_(executor, folder_, [this] { forget_view(); }),
+      own_(own),
+      process_(std::move(process)),
+      phone_(executor, process_.phone) {}
+
+void DeviceControl::refresh_view(const std::string& used) {
+  if (Clock::now() < list_again_at_ && listed_for_ == used) { return; }
+  const bool is_inside =
+      std::ranges::any_of(models::Store(folder_).models(),
+                          [&](const auto& model) { return is_same_file(model.path, used); });
+  if (!used.empty() && !is_inside) { outside_.insert(used); }
+  listed_ = list_.view(room(), used, outside_);
+  listed_.rerankers = list_helpers(false);
+  listed_.embedders = list_helpers(true);
+  listed_for_ = used;
+  list_again_at_ = Clock::now() + kListEvery;
+}
+
+std::vector<http::ModelView> DeviceControl::list_helpers(bool embed) {
   const std::string used = embed ? embedder_path() : reranker_path();
   const models::KnownModel& known =
       embed ? *models::find_known("embedder") : models::known_reranker();
@@ -67,18 +78,18 @@ std::vector<http::ModelView> DeviceModels::list_helpers(bool embed) {
   return views;
 }
 
-std::string DeviceModels::reranker_path() {
+std::string DeviceControl::reranker_path() {
   if (!reranker_.empty()) { return reranker_ == kNoReranker ? "" : reranker_; }
   const auto newest = list_.rerankers().newest_in(models::Store(folder_));
   return newest ? newest->path : "";
 }
 
-std::string DeviceModels::embedder_path() {
+std::string DeviceControl::embedder_path() {
   const auto newest = list_.rerankers().newest_in(models::Store(folder_), true);
   return newest ? newest->path : "";
 }
 
-Result<std::string> DeviceModels::path_of(const std::string& name) const {
+Result<std::string> DeviceControl::path_of(const std::string& name) const {
   for (const std::string& path : outside_) {
     if (std::filesystem::path(path).stem() == name) {
       return Result<std::string>(boost::system::in_place_value, path);
@@ -90,36 +101,14 @@ Result<std::string> DeviceModels::path_of(const std::string& name) const {
   return Result<std::string>(boost::system::in_place_value, model->path);
 }
 
-namespace {
-
-http::OwnLendingView own_lending_view(const LendingStatus& status) {
-  http::OwnLendingView view;
-  view.bytes = status.limit_bytes;
-  view.obstacle = status.obstacle;
-  if (!status.lease) { return view; }
-  view.head = status.lease->head;
-  view.model = status.lease->terms.model;
-  view.layers = status.lease->terms.layers;
-  view.held_bytes = status.lease->terms.bytes;
-  return view;
-}
-
-}  // namespace
-
-DeviceControl::DeviceControl(const boost::asio::any_io_executor& executor,
-                             std::string models_folder, std::string reranker, HostedModel& own,
-                             Process process)
-    : models_(executor, std::move(models_folder), std::move(reranker)),
-      own_(own),
-      process_(std::move(process)),
-      phone_(executor, process_.phone) {}
-
 http::ModelsView DeviceControl::models() {
   const bool measuring =
       !predicts_ || (own_.speeds().known().empty() && own_.speeds().is_measuring());
-  if (std::exchange(was_measuring_, measuring) != measuring) { models_.forget_view(); }
+  if (std::exchange(was_measuring_, measuring) != measuring) { forget_view(); }
   const Result<std::string> used = own_.path();
-  http::ModelsView view = models_.view(used ? *used : "", [this] { return room(); });
+  refresh_view(used ? *used : "");
+  http::ModelsView view = listed_;
+  view.pull = pulls_.view();
   view.measuring = measuring;
   view.waits = used && used->empty() ? say("no_model") : own_.placement().waits;
   if (lending_ != nullptr) { view.lending = own_lending_view(lending_->status()); }
@@ -130,7 +119,7 @@ http::ModelsView DeviceControl::models() {
 }
 
 void DeviceControl::measure_speed() {
-  if (!std::exchange(predicts_, true)) { models_.forget_view(); }
+  if (!std::exchange(predicts_, true)) { forget_view(); }
 }
 
 ModelRoom DeviceControl::room() {
@@ -160,7 +149,7 @@ void DeviceControl::show_own_model(http::ModelView& model) const {
   if (own_.is_loading()) { model.loading = std::exchange(model.in_use, false); }
 }
 
-Result<void> DeviceControl::pull_model(const std::string& name) { return models_.pull(name); }
+Result<void> DeviceControl::pull_model(const std::string& name) { return pulls_.start(name); }
 
 bool DeviceControl::can_pull(const std::string& name) const {
   if (name.starts_with("hf.co/")) { return true; }
@@ -170,7 +159,7 @@ bool DeviceControl::can_pull(const std::string& name) const {
 void DeviceControl::use_model(const std::string& name, std::function<void(Result<void>)> done) {
   const Result<std::string> now = own_.path();
   if (!now) { return done(now.error()); }
-  const Result<std::string> path = models_.path_of(name);
+  const Result<std::string> path = path_of(name);
   if (!path) { return done(path.error()); }
   if (arranger_ != nullptr) { arranger_->take_choice_back(); }
   if (*path == *now) { return done({}); }

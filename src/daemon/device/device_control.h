@@ -14,52 +14,12 @@
 
 namespace murmur::daemon {
 
-/// The models folder of this device, as its owner sees it on the page, and one download at a time.
-/// Used from the executor's thread.
-class DeviceModels {
- public:
-  /// `reranker` is as in NodeConfig.
-  DeviceModels(boost::asio::any_io_executor executor, std::string folder, std::string reranker);
-  DeviceModels(const DeviceModels&) = delete;
-  DeviceModels& operator=(const DeviceModels&) = delete;
-
-  /// Returns the models on this device and in the catalogue, as they were up to 5 s ago. `used` is
-  /// the path of the model in use, which may be outside the folder; empty: none.
-  [[nodiscard]] http::ModelsView view(const std::string& used,
-                                      const std::function<ModelRoom()>& room);
-  /// Makes the next view a new one.
-  void forget_view() { list_again_at_ = {}; }
-  /// Returns the file of a model on this device that can chat.
-  [[nodiscard]] Result<std::string> path_of(const std::string& name) const;
-  /// Returns the file of the reranker that the node should use now; empty: none.
-  [[nodiscard]] std::string reranker_path();
-  [[nodiscard]] std::string embedder_path();  ///< likewise
-
-  [[nodiscard]] Result<void> pull(const std::string& name) { return pulls_.start(name); }
-  void stop_pull() { pulls_.stop(); }
-  [[nodiscard]] ModelPull& pulls() { return pulls_; }
-  [[nodiscard]] const std::string& folder() const { return folder_; }
-
- private:
-  using Clock = std::chrono::steady_clock;
-
-  [[nodiscard]] std::vector<http::ModelView> list_helpers(bool embed);  ///< or rerank
-
-  std::string folder_;
-  std::string reranker_;
-  ModelList list_{folder_};
-  std::set<std::string> outside_;  // paths of models that were in use and are not in the folder
-  http::ModelsView listed_;        // reading the folder takes a while
-  std::string listed_for_;         // the path of the model in use at that time
-  Clock::time_point list_again_at_;
-  ModelPull pulls_;
-};
-
 class NodeLending;
 class HostedModel;
 class Arranger;
 
-/// Changes the model, lends memory and opens the page to phones, while the node runs. One thread.
+/// Shows the models folder to its owner, and downloads one model at a time. Changes the model,
+/// lends memory and opens the page to phones, while the node runs. One thread.
 class DeviceControl final : public http::DeviceService {
  public:
   /// The functions that it needs from the node's process.
@@ -72,15 +32,17 @@ class DeviceControl final : public http::DeviceService {
   /// `reranker` is as in NodeConfig. `own` must outlive it.
   DeviceControl(const boost::asio::any_io_executor& executor, std::string models_folder,
                 std::string reranker, HostedModel& own, Process process);
+  DeviceControl(const DeviceControl&) = delete;
+  DeviceControl& operator=(const DeviceControl&) = delete;
 
   /// Connects the lending switch, for a node in a cluster. `lending` must outlive it.
   void lend_through(NodeLending& lending) { lending_ = &lending; }
   void arrange_through(Arranger& arranger) { arranger_ = &arranger; }  ///< likewise
 
   /// Returns the file of the reranker that the node should use now; empty: none.
-  [[nodiscard]] std::string reranker_path() { return models_.reranker_path(); }
-  [[nodiscard]] std::string embedder_path() { return models_.embedder_path(); }
-  [[nodiscard]] ModelPull& pulls() { return models_.pulls(); }
+  [[nodiscard]] std::string reranker_path();
+  [[nodiscard]] std::string embedder_path();  ///< likewise
+  [[nodiscard]] ModelPull& pulls() { return pulls_; }
   [[nodiscard]] PhoneLink& phone() { return phone_; }
 
   // http::DeviceService
@@ -88,8 +50,8 @@ class DeviceControl final : public http::DeviceService {
   void measure_speed() override;
   [[nodiscard]] Result<void> pull_model(const std::string& name) override;
   [[nodiscard]] bool can_pull(const std::string& name) const override;
-  [[nodiscard]] std::string pulls_folder() const override { return models_.folder(); }
-  void stop_pull() override { models_.stop_pull(); }
+  [[nodiscard]] std::string pulls_folder() const override { return folder_; }
+  void stop_pull() override { pulls_.stop(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
   void widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) override;
@@ -106,10 +68,27 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] Result<void> close_to_phones() override { return phone_.close(); }
 
  private:
+  using Clock = std::chrono::steady_clock;
+
+  /// Lists the models on this device and in the catalogue, unless it did so up to 5 s ago. `used`
+  /// is the path of the model in use, which may be outside the folder; empty: none.
+  void refresh_view(const std::string& used);
+  /// Makes the next view a new one.
+  void forget_view() { list_again_at_ = {}; }
+  [[nodiscard]] std::vector<http::ModelView> list_helpers(bool embed);  ///< or rerank
+  /// Returns the file of a model on this device that can chat.
+  [[nodiscard]] Result<std::string> path_of(const std::string& name) const;
   [[nodiscard]] ModelRoom room();
   void show_own_model(http::ModelView& model) const;
 
-  DeviceModels models_;
+  std::string folder_;
+  std::string reranker_;
+  ModelList list_{folder_};
+  std::set<std::string> outside_;  // paths of models that were in use and are not in the folder
+  http::ModelsView listed_;        // reading the folder takes a while
+  std::string listed_for_;         // the path of the model in use at that time
+  Clock::time_point list_again_at_;
+  ModelPull pulls_;
   HostedModel& own_;
   NodeLending* lending_ = nullptr;  // null: the node is in no cluster
   Arranger* arranger_ = nullptr;
