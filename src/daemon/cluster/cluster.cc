@@ -28,10 +28,7 @@ net::Endpoint peer_endpoint(std::string_view url) {
   return endpoint ? *endpoint : net::Endpoint{.host = std::string(url)};
 }
 
-std::uint32_t unix_time_s() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::seconds>(now).count());
-}
+std::uint32_t unix_time_s() { return static_cast<std::uint32_t>(http::unix_time_s()); }
 
 Cluster::Cluster(boost::asio::any_io_executor executor, ClusterConfig config, DataFolder folder,
                  crypto::Identity identity, gossip::Keyring keys,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -103,12 +104,9 @@ void ClientLink::abandon(RequestId request) {
 
 void ClientLink::end_all(const Failure& failure) {
   if (models_ != nullptr) { models_->end_all(failure); }
-  std::vector<RequestId>
-      open;  // the newest first, so that none starts in the place of an older one
-  for (auto asker = askers_.rbegin(); asker != askers_.rend(); ++asker) {
-    open.push_back(asker->first);
-  }
-  for (const RequestId request : open) { end(request, failure); }
+  // The newest first, so that none starts in the place of an older one.
+  const std::map<RequestId, Asker> open = askers_;
+  for (const auto& [request, asker] : std::views::reverse(open)) { end(request, failure); }
 }
 
 void ClientLink::end(RequestId request, const Failure& failure) {

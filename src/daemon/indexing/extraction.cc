@@ -115,13 +115,6 @@ std::unique_ptr<Extraction> Extraction::start(const net::asio::any_io_executor& 
   const auto state = std::make_shared<State>(executor);
   state->done = std::move(done);
   std::unique_ptr<Extraction> extraction(new Extraction(state));
-  const auto fail = [&](const Sentence& cause) {
-    net::asio::post(executor, [state, cause] {
-      state->end(Error{say("file_not_now", cause), Error::Kind::Busy});
-    });
-    return std::move(extraction);
-  };
-
   engine::ChildCommand command{.program = program.path,
                                .arguments = program.arguments,
 
@@ -134,7 +127,12 @@ std::unique_ptr<Extraction> Extraction::start(const net::asio::any_io_executor& 
   };
   auto child =
       engine::ChildProcess::start(executor, command, {.on_exit = on_exit}, &state->channel);
-  if (!child) { return fail(child.error().message); }
+  if (!child) {
+    net::asio::post(executor, [state, cause = child.error().message] {
+      state->end(Error{say("file_not_now", cause), Error::Kind::Busy});
+    });
+    return extraction;
+  }
   state->child = *std::move(child);
   state->input = std::move(bytes);
   state->begin(program.time_max);

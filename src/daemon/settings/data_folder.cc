@@ -82,6 +82,20 @@ bool is_there(const std::string& path) {
   return fs::exists(fs::symlink_status(path, ec));
 }
 
+/// Returns an empty text if the file cannot be read.
+std::string text_in(const std::string& path, std::size_t bytes_max = kFileBytesMax) {
+  const Result<std::string> text = read_file(path, bytes_max);
+  return text ? *text : std::string();
+}
+
+/// Returns the number that is a file's first line; 0 if the file is missing or damaged.
+std::uint64_t number_in(const std::string& path) {
+  const std::string text = text_in(path);
+  std::string_view rest = text;
+  const std::uint64_t number = take_leading<std::uint64_t>(rest).value_or(0);
+  return rest.starts_with('\n') ? number : 0;
+}
+
 std::string to_lines(const std::vector<std::string>& lines) {
   std::string text;
   for (const std::string& line : lines) { text += line + "\n"; }
@@ -216,9 +230,7 @@ Result<void> DataFolder::save_keyring(const gossip::Keyring& keyring) {
 }
 
 std::vector<std::string> DataFolder::past_keys() const {
-  const Result<std::string> text = read_file(file(kPastKeys), kFileBytesMax);
-  if (!text) { return {}; }
-  return from_lines(*text).value_or(std::vector<std::string>());
+  return from_lines(text_in(file(kPastKeys))).value_or(std::vector<std::string>());
 }
 
 Result<void> DataFolder::note_keys(const gossip::Keyring& keyring) {
@@ -268,26 +280,22 @@ Result<void> DataFolder::save_known_members(std::span<const gossip::Endpoint> me
 }
 
 membership::NameBook DataFolder::book(Book which) const {
-  const auto text = read_file(file(file_of(which)), membership::NameBook::kTextBytesMax);
-  return text ? membership::NameBook::from_text(*text) : membership::NameBook();
+  using membership::NameBook;
+  return NameBook::from_text(text_in(file(file_of(which)), NameBook::kTextBytesMax));
 }
 
 Result<void> DataFolder::save_book(Book which, const membership::NameBook& book) {
   const std::string text = book.to_text();
-  const auto before = read_file(file(file_of(which)), membership::NameBook::kTextBytesMax);
-  const bool is_there_already = before ? *before == text : text.empty();
+  const bool is_there_already =
+      text_in(file(file_of(which)), membership::NameBook::kTextBytesMax) == text;
   return is_there_already ? Result<void>() : write(file_of(which), text);
 }
 
 std::uint32_t DataFolder::last_incarnation() const {
-  const Result<std::string> text = read_file(file(kIncarnation), kFileBytesMax);
-  if (!text) { return 0; }
-  std::string_view rest = *text;
-  const std::uint32_t last = take_leading<std::uint32_t>(rest).value_or(0);
+  const std::uint64_t last = number_in(file(kIncarnation));
   // A damaged file does no harm while the clock is right; otherwise the other members' records make
   // the node raise its incarnation.
-  if (!rest.starts_with('\n') || last > kIncarnationMax) { return 0; }
-  return last;
+  return last > kIncarnationMax ? 0 : static_cast<std::uint32_t>(last);
 }
 
 Result<std::uint32_t> DataFolder::next_incarnation(std::uint32_t unix_time_s) {
@@ -305,8 +313,7 @@ Result<void> DataFolder::save_incarnation(std::uint32_t incarnation) {
 }
 
 LastStart last_start_in(const std::string& folder) {
-  const Result<std::string> text = read_file(folder + "/" + kLastStart, kFileBytesMax);
-  const auto lines = text ? from_lines(*text) : std::nullopt;
+  const auto lines = from_lines(text_in(folder + "/" + kLastStart));
   LastStart start = lines ? LastStart::from_lines(*lines) : LastStart();
   // The folder may have moved, with the files in it.
   const auto follow = [&](std::string& path, const fs::path& place) {
@@ -327,8 +334,7 @@ Result<void> DataFolder::save_last_start(const LastStart& start) {
 }
 
 std::string DataFolder::reliability() const {
-  const Result<std::string> text = read_file(file(kReliability), kReliabilityBytesMax);
-  return text ? *text : std::string();
+  return text_in(file(kReliability), kReliabilityBytesMax);
 }
 
 Result<void> DataFolder::save_reliability(std::string_view text) {
@@ -336,9 +342,7 @@ Result<void> DataFolder::save_reliability(std::string_view text) {
 }
 
 std::string DataFolder::display_name() const {
-  const Result<std::string> text = read_file(file(kDisplayNameFile), kFileBytesMax);
-  if (!text) { return {}; }
-  const auto name = membership::to_display_name(trimmed(*text));
+  const auto name = membership::to_display_name(trimmed(text_in(file(kDisplayNameFile))));
   return name ? *name : std::string();
 }
 
@@ -346,20 +350,11 @@ Result<void> DataFolder::save_display_name(const std::string& name) {
   return name.empty() ? remove({kDisplayNameFile}) : write(kDisplayNameFile, name + "\n");
 }
 
-std::string DataFolder::answers() const {
-  const Result<std::string> text = read_file(file(kAnswersFile), kFileBytesMax);
-  return text ? *text : std::string();
-}
+std::string DataFolder::answers() const { return text_in(file(kAnswersFile)); }
 
 Result<void> DataFolder::save_answers(std::string_view text) { return write(kAnswersFile, text); }
 
-std::uint64_t DataFolder::lend_limit() const {
-  const Result<std::string> text = read_file(file(kLendFile), kFileBytesMax);
-  if (!text) { return 0; }
-  std::string_view rest = *text;
-  const std::uint64_t bytes = take_leading<std::uint64_t>(rest).value_or(0);
-  return rest.starts_with('\n') ? bytes : 0;
-}
+std::uint64_t DataFolder::lend_limit() const { return number_in(file(kLendFile)); }
 
 Result<void> DataFolder::save_lend_limit(std::uint64_t bytes) {
   return write(kLendFile, std::to_string(bytes) + "\n");

@@ -23,32 +23,28 @@ bool stays_here(const net::Endpoint& endpoint) {
 
 Result<PeerOption> parse_peer_option(std::string_view text) {
   PeerOption peer;
-  const std::string_view whole = text;
+  const std::string about = "peer \"" + std::string(text) + "\": ";
   const std::size_t equals = text.find('=');
   if (equals != std::string_view::npos && equals < text.find_first_of(":/#")) {
     peer.name = text.substr(0, equals);
     text.remove_prefix(equals + 1);
     if (peer.name.empty() || !std::all_of(peer.name.begin(), peer.name.end(), is_name_character)) {
-      return Error{"peer \"" + std::string(whole) +
-                   "\": the name before '=' can contain only letters, digits, '-', '_' and '.'"};
+      return Error{about +
+                   "the name before '=' can contain only letters, digits, '-', '_' and '.'"};
     }
   }
   const std::size_t hash = text.find('#');
   if (hash != std::string_view::npos) {
     peer.model = text.substr(hash + 1);
     text = text.substr(0, hash);
-    if (peer.model.empty()) {
-      return Error{"peer \"" + std::string(whole) + "\": a model name must follow '#'"};
-    }
+    if (peer.model.empty()) { return Error{about + "a model name must follow '#'"}; }
   }
   auto endpoint = net::parse_endpoint(text);
-  if (!endpoint) {
-    return Error{"peer \"" + std::string(whole) + "\": " + endpoint.error().message};
-  }
+  if (!endpoint) { return Error{about + endpoint.error().message}; }
   peer.endpoint = *std::move(endpoint);
   if (peer.model.empty() && !stays_here(peer.endpoint)) {
-    return Error{"peer \"" + std::string(whole) +
-                 "\": prompts would be sent there unencrypted; connect nodes over TLS with murmur "
+    return Error{about +
+                 "prompts would be sent there unencrypted; connect nodes over TLS with murmur "
                  "up and murmur join, or add #MODEL if it is another kind of server"};
   }
   if (peer.name.empty()) {

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "answers/exam/generated.h"
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "cluster/gossip/messages.h"
@@ -179,10 +180,7 @@ std::string setting_text(const std::vector<std::string>& items) {
 
 void read_setting(std::string_view text, std::string& into) { into = text; }
 void read_setting(std::string_view text, std::vector<std::string>& into) {
-  while (!text.empty()) {
-    into.emplace_back(text.substr(0, text.find(',')));
-    text.remove_prefix(std::min(into.back().size() + 1, text.size()));
-  }
+  while (!text.empty()) { into.emplace_back(take_before(text, ",")); }
 }
 void read_setting(std::string_view text, std::integral auto& into) { into = number_or(text, into); }
 template <std::integral Number>
