@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/text.h"
+#include "cluster/gossip/byte_fields.h"
 
 namespace murmur::membership {
 namespace {
@@ -86,20 +87,12 @@ constexpr std::uint64_t kLends = 1;
 constexpr std::uint64_t kHasLease = 2;
 constexpr std::uint64_t kLacksMemory = 4;
 
-constexpr std::size_t kBytesWithoutLease = 9;
-constexpr std::size_t kBytesWithLease = 18;
 constexpr std::size_t kHeadBytes = LeaseFacts::kHeadDigits / 2;
 constexpr std::uint64_t kSizeStep = 1U << 20U;
 constexpr std::uint64_t kSpeedStep = 10'000'000;
 
 void put_number(std::string& bytes, std::uint64_t number, std::size_t width) {
   append_big_endian(std::min(number, (std::uint64_t{1} << (8 * width)) - 1), width, bytes);
-}
-
-std::uint64_t take_number(std::string_view& bytes, std::size_t width) {
-  const std::uint64_t number = from_big_endian(bytes.substr(0, width));
-  bytes.remove_prefix(width);
-  return number;
 }
 
 std::uint64_t steps_above(std::uint64_t number, std::uint64_t step) {
@@ -134,28 +127,26 @@ std::string encode_memory_facts(const MemoryFacts& facts) {
 
 MemoryFacts decode_memory_facts(std::string_view text) {
   const std::optional<std::string> decoded = from_base64(text);
-  if (!decoded || decoded->size() < kBytesWithoutLease) { return {}; }
-  std::string_view bytes = *decoded;
-  const std::uint64_t flags = take_number(bytes, 1);
-  const bool has_lease = (flags & kHasLease) != 0;
-  if (has_lease && decoded->size() < kBytesWithLease) { return {}; }
+  if (!decoded) { return {}; }
+  gossip::ByteReader reader(*decoded);
+  const std::uint64_t flags = reader.number(1);
   MemoryFacts facts;
-  const std::uint64_t of_split = take_number(bytes, 3);
+  const std::uint64_t of_split = reader.number(3);
   if ((flags & kLacksMemory) != 0) {
     facts.split.missing_bytes = of_split * kSizeStep;
   } else {
     facts.split.kept_layers = static_cast<std::uint32_t>(of_split);
   }
   facts.lending.lends = (flags & kLends) != 0;
-  facts.lending.offer_bytes = take_number(bytes, 3) * kSizeStep;
-  facts.lending.bytes_per_s = take_number(bytes, 2) * kSpeedStep;
-  if (!has_lease) { return facts; }
-  LeaseFacts& lease = facts.lending.lease.emplace();
-  lease.head = to_hex(bytes.substr(0, kHeadBytes));
-  bytes.remove_prefix(kHeadBytes);
-  lease.layers = static_cast<std::uint32_t>(take_number(bytes, 2));
-  lease.bytes = take_number(bytes, 3) * kSizeStep;
-  return facts;
+  facts.lending.offer_bytes = reader.number(3) * kSizeStep;
+  facts.lending.bytes_per_s = reader.number(2) * kSpeedStep;
+  if ((flags & kHasLease) != 0) {
+    LeaseFacts& lease = facts.lending.lease.emplace();
+    lease.head = to_hex(reader.take(kHeadBytes));
+    lease.layers = static_cast<std::uint32_t>(reader.number(2));
+    lease.bytes = reader.number(3) * kSizeStep;
+  }
+  return reader.is_good() ? facts : MemoryFacts();
 }
 
 }  // namespace murmur::membership

@@ -7,6 +7,7 @@
 
 #include "base/big_endian.h"
 #include "base/result.h"
+#include "cluster/gossip/byte_fields.h"
 #include "cluster/gossip/messages.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/key_agreement.h"
@@ -28,51 +29,9 @@ gossip::Keyring beacon_ring(const gossip::Key& cluster_key) {
   return ring;
 }
 
-void append_counted(std::string_view bytes, std::string& out) {
-  append_big_endian(bytes.size(), 1, out);
-  out += bytes;
-}
-
-void append_endpoint(const gossip::Endpoint& endpoint, std::string& out) {
-  append_counted(endpoint.address(), out);
-  append_big_endian(endpoint.port(), 2, out);
-}
-
-/// Takes fields from the front of a beacon. After a bad field, the others are meaningless.
-class BeaconReader {
- public:
-  explicit BeaconReader(std::string_view bytes) : rest_(bytes) {}
-
-  std::uint64_t number(std::size_t bytes) { return from_big_endian(take(bytes)); }
-  std::size_t count(std::size_t max) {
-    const std::size_t count = number(1);
-    is_good_ = is_good_ && count <= max;
-    return is_good_ ? count : 0;
-  }
-  std::string_view counted(std::size_t max) { return take(count(max)); }
-  gossip::Endpoint endpoint() {
-    const std::string_view address = counted(16);
-    const auto read = gossip::Endpoint::from_bytes(address, static_cast<std::uint16_t>(number(2)));
-    is_good_ = is_good_ && read.has_value();
-    return read ? *read : gossip::Endpoint();
-  }
-  [[nodiscard]] bool is_good() const { return is_good_; }
-
- private:
-  std::string_view take(std::size_t size) {
-    is_good_ = is_good_ && size <= rest_.size();
-    const std::string_view field = rest_.substr(0, size);
-    rest_.remove_prefix(field.size());
-    return field;
-  }
-
-  std::string_view rest_;
-  bool is_good_ = true;
-};
-
 /// Ignores other flags and the padding, which later versions may use.
 std::optional<Beacon> read_beacon(std::string_view bytes) {
-  BeaconReader reader(bytes);
+  gossip::ByteReader reader(bytes);
   Beacon beacon;
   const std::uint64_t flags = reader.number(1);
   beacon.is_home = (flags & kHomeFlag) != 0;
@@ -101,7 +60,7 @@ std::string seal_beacon(const Beacon& beacon, const gossip::Key& cluster_key,
                     bytes);
   append_big_endian(beacon.company, 2, bytes);
   append_big_endian(beacon.challenge, 8, bytes);
-  append_counted(beacon.name, bytes);
+  gossip::append_counted(beacon.name, bytes);
   append_endpoint(beacon.endpoint, bytes);
   append_big_endian(beacon.former.size(), 1, bytes);
   for (const gossip::Endpoint& former : beacon.former) { append_endpoint(former, bytes); }

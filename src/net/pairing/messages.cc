@@ -11,6 +11,7 @@
 #include "base/big_endian.h"
 #include "base/overloaded.h"
 #include "base/text.h"
+#include "cluster/gossip/byte_fields.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/sha256.h"
 
@@ -19,32 +20,6 @@ namespace {
 
 constexpr std::string_view kMagic = "murmur\x01";  // with the protocol's version
 enum Type : char { kHello = 1, kOffer = 2, kReveal = 3, kAdmitted = 4 };
-
-/// Takes fields from the front of a datagram.
-class Fields {
- public:
-  explicit Fields(std::string_view bytes) : rest_(bytes) {}
-
-  std::string take(std::size_t size) {
-    complete_ = complete_ && size <= rest_.size();
-    if (!complete_) { return {}; }
-    std::string field(rest_.substr(0, size));
-    rest_.remove_prefix(size);
-    return field;
-  }
-  std::string take_rest() { return take(rest_.size()); }
-  std::string take_name() {
-    std::string name = take_rest();
-    complete_ = complete_ && !name.empty() && clear_name(name) == name;
-    return name;
-  }
-  /// Returns whether all fields were there, and nothing else.
-  [[nodiscard]] bool complete() const { return complete_ && rest_.empty(); }
-
- private:
-  std::string_view rest_;
-  bool complete_ = true;
-};
 
 std::string datagram(Type type, std::initializer_list<std::string_view> fields) {
   std::string bytes(kMagic);
@@ -86,22 +61,27 @@ std::optional<Message> parse_datagram(std::string_view datagram) {
                        datagram.size() <= kDatagramBytesMax;
   if (!is_ours) { return std::nullopt; }
   const char type = datagram[kMagic.size()];
-  Fields fields(datagram.substr(kMagic.size() + 1));
+  gossip::ByteReader reader(datagram.substr(kMagic.size() + 1));
+  const auto take = [&reader](std::size_t size) { return std::string(reader.take(size)); };
+  const auto take_name = [&] {
+    std::string name = take(reader.bytes_left());
+    reader.require(!name.empty() && clear_name(name) == name);
+    return name;
+  };
   Message message;
   switch (type) {  // a list in braces is evaluated in its order
-    case kHello: message = Hello{fields.take(kCommitmentBytes)}; break;
+    case kHello: message = Hello{take(kCommitmentBytes)}; break;
     case kOffer:
-      message = Offer{fields.take(kCommitmentBytes), fields.take(crypto::kAgreementKeyBytes),
-                      fields.take(kPairingNonceBytes), fields.take_name()};
+      message = Offer{take(kCommitmentBytes), take(crypto::kAgreementKeyBytes),
+                      take(kPairingNonceBytes), take_name()};
       break;
     case kReveal:
-      message = Reveal{fields.take(crypto::kAgreementKeyBytes), fields.take(kPairingNonceBytes),
-                       fields.take_name()};
+      message = Reveal{take(crypto::kAgreementKeyBytes), take(kPairingNonceBytes), take_name()};
       break;
-    case kAdmitted: message = Admitted{fields.take(kCommitmentBytes), fields.take_rest()}; break;
+    case kAdmitted: message = Admitted{take(kCommitmentBytes), take(reader.bytes_left())}; break;
     default: return std::nullopt;
   }
-  if (!fields.complete()) { return std::nullopt; }
+  if (!reader.is_good() || reader.bytes_left() > 0) { return std::nullopt; }
   return message;
 }
 
