@@ -8,53 +8,29 @@ namespace {
 
 constexpr std::size_t kV4Bytes = 4;
 constexpr std::size_t kV6Bytes = 16;
-constexpr std::size_t kGroups = kV6Bytes / 2;
 constexpr std::string_view kMappedV4("\0\0\0\0\0\0\0\0\0\0\xff\xff", 12);
-
-using Groups = std::array<unsigned, kGroups>;
 
 unsigned byte_of(std::string_view bytes, std::size_t index) {
   return static_cast<unsigned char>(bytes[index]);
 }
 
-/// The longest run of at least two zero groups, the first of equals: [first, end).
-struct Run {
-  std::size_t first = 0;
-  std::size_t end = 0;
-  [[nodiscard]] std::size_t length() const { return end - first; }
-};
-
-Run longest_zero_run(const Groups& groups) {
-  Run longest;
-  Run current;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (groups[i] != 0) { current.first = i + 1; }
-    current.end = i + 1;
-    if (current.length() > std::max<std::size_t>(longest.length(), 1)) { longest = current; }
-  }
-  return longest;
-}
-
 std::string v6_text(std::string_view address) {
-  Groups groups{};
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    groups[i] = byte_of(address, 2 * i) << 8U | byte_of(address, 2 * i + 1);
-  }
-  const Run hidden = longest_zero_run(groups);
-  std::string text;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (hidden.length() > 0 && i == hidden.first) {
-      text += "::";
-      i = hidden.end;
-      if (i == groups.size()) { break; }
-    } else if (i > 0) {
-      text += ':';
-    }
+  std::string text = ":";  // for now, each group stands between two colons
+  for (std::size_t i = 0; i < kV6Bytes; i += 2) {
+    const unsigned group = byte_of(address, i) << 8U | byte_of(address, i + 1);
     std::array<char, 8> digits{};
-    std::snprintf(digits.data(), digits.size(), "%x", groups[i]);
+    std::snprintf(digits.data(), digits.size(), "%x:", group);
     text += digits.data();
   }
-  return text;
+  // Hides the longest run of at least two zero groups, the first of equals.
+  for (std::string_view run = ":0:0:0:0:0:0:0:0:"; run != ":0:"; run.remove_suffix(2)) {
+    if (const std::size_t at = text.find(run); at != std::string::npos) {
+      text.replace(at, run.size(), "::");
+      break;
+    }
+  }
+  if (!text.ends_with("::")) { text.pop_back(); }
+  return text.starts_with("::") ? text : text.substr(1);
 }
 
 std::string v4_text(std::string_view address) {

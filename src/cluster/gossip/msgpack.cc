@@ -110,36 +110,30 @@ bool MsgpackReader::read(std::int64_t& into) {
   return true;
 }
 
-bool MsgpackReader::read(bool& into) {
+std::uint64_t MsgpackReader::read_number_of(Kind kind) {
   const Head head = read_head();
-  into = head.kind == Kind::Bool && head.number != 0;
-  if (head.kind != Kind::Bool && head.kind != Kind::Nil) { fail(DecodeError::WrongKind); }
+  if (head.kind == kind) { return head.number; }
+  if (head.kind != Kind::Nil) { fail(DecodeError::WrongKind); }
+  return 0;
+}
+
+bool MsgpackReader::read(bool& into) {
+  into = read_number_of(Kind::Bool) != 0;
   return true;
 }
 
 bool MsgpackReader::read(std::string_view& into) {
-  const Head head = read_head();
-  into = {};
-  if (head.kind == Kind::Raw) {
-    into = take(head.number);
-  } else if (head.kind != Kind::Nil) {
-    fail(DecodeError::WrongKind);
-  }
+  into = take(read_number_of(Kind::Raw));
   return true;
 }
 
 std::uint64_t MsgpackReader::read_count(Kind kind, std::uint64_t bytes_each) {
-  const Head head = read_head();
-  if (head.kind == Kind::Nil) { return 0; }
-  if (head.kind != kind) {
-    fail(DecodeError::WrongKind);
-    return 0;
-  }
-  if (head.number * bytes_each > rest_.size()) {
+  const std::uint64_t count = read_number_of(kind);
+  if (count * bytes_each > rest_.size()) {
     fail(DecodeError::Truncated);
     return 0;
   }
-  return head.number;
+  return count;
 }
 
 std::uint64_t MsgpackReader::read_array() { return read_count(Kind::Array, 1); }

@@ -65,6 +65,8 @@ class MsgpackReader {
 
   [[nodiscard]] Head read_head();
   [[nodiscard]] Head read_long_head(std::uint8_t tag);
+  /// Returns the number of a head of this kind; 0 for a nil. WrongKind for any other.
+  [[nodiscard]] std::uint64_t read_number_of(Kind kind);
   [[nodiscard]] std::uint64_t read_unsigned(std::uint64_t max);
   [[nodiscard]] std::uint64_t read_count(Kind kind, std::uint64_t bytes_each);
   [[nodiscard]] std::uint64_t big_endian(std::size_t bytes);

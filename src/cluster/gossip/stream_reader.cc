@@ -32,7 +32,13 @@ Decoded<std::size_t> StreamScanner::scan_header(std::string_view stream) {
   if (stream.empty()) { return DecodeError::Truncated; }
   std::string_view rest = stream.substr(1);
   switch (static_cast<MessageType>(stream[0])) {
-    case MessageType::PushPull: return scan_push_pull(stream);
+    case MessageType::PushPull: {
+      const Decoded<PushPullHeader> header = split_push_pull_header(rest);
+      if (!header) { return header.error(); }
+      entries_left_ = header->nodes;
+      tail_bytes_ = header->user_bytes;
+      break;
+    }
     case MessageType::User: {
       const Decoded<std::uint32_t> bytes = split_user_header(rest);
       if (!bytes) { return bytes.error(); }
@@ -49,15 +55,6 @@ Decoded<std::size_t> StreamScanner::scan_header(std::string_view stream) {
     }
     default: return DecodeError::UnexpectedType;
   }
-  return stream.size() - rest.size();
-}
-
-Decoded<std::size_t> StreamScanner::scan_push_pull(std::string_view stream) {
-  std::string_view rest = stream.substr(1);
-  const Decoded<PushPullHeader> header = split_push_pull_header(rest);
-  if (!header) { return header.error(); }
-  entries_left_ = header->nodes;
-  tail_bytes_ = header->user_bytes;
   return stream.size() - rest.size();
 }
 

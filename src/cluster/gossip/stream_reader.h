@@ -23,7 +23,6 @@ class StreamScanner {
 
  private:
   [[nodiscard]] Decoded<std::size_t> scan_header(std::string_view stream);
-  [[nodiscard]] Decoded<std::size_t> scan_push_pull(std::string_view stream);
 
   std::size_t at_ = 0;  ///< everything before this was read; 0: not even the header
   std::uint32_t entries_left_ = 0;
