@@ -33,7 +33,7 @@ struct Versions {
   std::uint8_t delegate_min = 2;
   std::uint8_t delegate_max = 5;
   std::uint8_t delegate = 5;
-  friend bool operator==(const Versions&, const Versions&) = default;
+  friend auto operator<=>(const Versions&, const Versions&) = default;
 };
 
 /// The node that wants the answer to a ping. Without it, the answer goes to the datagram's sender.

@@ -79,10 +79,6 @@ bool read_pair(std::string_view text, std::uint32_t& first, std::uint32_t& secon
          read(text.substr(slash + 1), second);
 }
 
-bool read_percent(std::string_view text, std::uint32_t& into) {
-  return read(text, into) && into <= 100;
-}
-
 bool read_load(std::string_view text, NodeMeta& into) {
   std::uint8_t bucket = 0;
   if (!read(text, bucket) || bucket > static_cast<std::uint8_t>(LoadBucket::Full)) { return false; }
@@ -97,11 +93,6 @@ bool read_text(std::string_view text, std::string& into) {
   return true;
 }
 
-bool is_port(std::string_view text) {
-  std::uint16_t port = 0;
-  return read(text, port) && port > 0;
-}
-
 /// Returns whether a URL has only a numeric address and a port. Anything else could send a client
 /// elsewhere: to a name that it looks up, a socket of its own machine, or a path.
 bool is_peer_url(std::string_view url) {
@@ -109,18 +100,13 @@ bool is_peer_url(std::string_view url) {
   if (!url.starts_with(kScheme)) { return false; }
   url.remove_prefix(kScheme.size());
   const std::size_t colon = url.rfind(':');
-  if (colon == std::string_view::npos || !is_port(url.substr(colon + 1))) { return false; }
+  if (colon == std::string_view::npos) { return false; }
+  if (!as_number_within<std::uint16_t>(url.substr(colon + 1), 1, UINT16_MAX)) { return false; }
   std::string_view address = url.substr(0, colon);
   const bool is_v6 = address.size() > 2 && address.front() == '[' && address.back() == ']';
   if (is_v6) { address = address.substr(1, address.size() - 2); }
   const std::string_view allowed = is_v6 ? "0123456789abcdefABCDEF:." : "0123456789.";
   return !address.empty() && address.find_first_not_of(allowed) == std::string_view::npos;
-}
-
-bool read_peer_url(std::string_view text, std::string& into) {
-  if (!is_peer_url(text)) { return false; }
-  into = text;
-  return true;
 }
 
 bool read_parameters(std::string_view text, std::uint64_t& into) {
@@ -150,7 +136,7 @@ void read_device_tag(const Tag& tag, DeviceFacts& into) {
 /// Reads a tag. Returns false if its value is invalid; unknown tags are fine.
 bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kVersion) { return read_text(tag.value, into.version); }
-  if (tag.key == kUrl) { return read_peer_url(tag.value, into.peer_url); }
+  if (tag.key == kUrl) { return is_peer_url(tag.value) && read_text(tag.value, into.peer_url); }
   if (tag.key == kModel) { return read_text(tag.value, into.model); }
   if (tag.key == kHash) { return read_text(tag.value, into.model_hash); }
   if (tag.key == kFeatures) { return read_text(tag.value, into.features); }
@@ -164,7 +150,7 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   if (tag.key == kGpu && read_pair(tag.value, gpu.megabytes, gpu.megabytes_per_s)) {
     into.memory.gpu = gpu;
   }
-  if (tag.key == kOwn) { return read_percent(tag.value, into.own_percent); }
+  if (tag.key == kOwn) { return read(tag.value, into.own_percent) && into.own_percent <= 100; }
   if (tag.key == kLoad) { return read_load(tag.value, into); }
   if (tag.key == kKey) {
     into.public_key = from_hex(tag.value, kPublicKeyBytes);
@@ -286,8 +272,7 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   if (meta.lacks_tools) { add_if_room(tags, {kTools, "0"}); }
   const std::string guessing = std::to_string(static_cast<int>(meta.guessing));
   if (meta.guessing != Guessing::None) { add_if_room(tags, {kGuessing, guessing}); }
-  const std::string_view weights = utf8_prefix(meta.weights_hash, kHashBytesMax);
-  if (!weights.empty()) { add_if_room(tags, {kWeights, weights}); }
+  add_if_room(tags, {kWeights, utf8_prefix(meta.weights_hash, kHashBytesMax)});
   // Members would refuse the whole record for a character that is not printable.
   const std::string model = printable(meta.model);
   add_front(tags, kModel, utf8_prefix(model, NodeMeta::kModelBytesMax));
@@ -307,8 +292,7 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
 std::string claimed_owner(std::string_view meta) {
   const auto tags = gossip::decode_tags(meta);
   if (!tags) { return {}; }
-  const auto key =
-      std::find_if(tags->begin(), tags->end(), [](const Tag& tag) { return tag.key == kKey; });
+  const auto key = std::ranges::find(*tags, kKey, &Tag::key);
   return key == tags->end() ? std::string() : from_hex(key->value, kPublicKeyBytes);
 }
 

@@ -64,20 +64,12 @@ class RecordPool {
 
   struct Before {
     using is_transparent = void;
-    static auto content(const Claim& it) {
-      return std::tuple(it.name, it.meta, it.endpoint, key(it.versions));
-    }
-    static auto content(const Record& it) {
+    /// Takes a Claim or a Record.
+    static auto content(const auto& it) {
       return std::tuple(std::string_view(it.name), std::string_view(it.meta), it.endpoint,
-                        key(it.versions));
+                        it.versions);
     }
     static auto content(const std::unique_ptr<const Record>& it) { return content(*it); }
-    static std::tuple<std::uint8_t, std::uint8_t, std::uint8_t, std::uint8_t, std::uint8_t,
-                      std::uint8_t>
-    key(const gossip::Versions& it) {
-      return {it.protocol_min, it.protocol_max, it.protocol,
-              it.delegate_min, it.delegate_max, it.delegate};
-    }
     template <class Left, class Right>
     bool operator()(const Left& left, const Right& right) const {
       return content(left) < content(right);
