@@ -24,19 +24,15 @@ const EVP_CIPHER* cipher_for(const gossip::Key& key) {
 }  // namespace
 
 struct AesGcm::Context {
-  EVP_CIPHER_CTX* it = EVP_CIPHER_CTX_new();
-  Context() { MURMUR_ASSERT(it != nullptr); }
-  ~Context() { EVP_CIPHER_CTX_free(it); }
-  Context(const Context&) = delete;
-  Context& operator=(const Context&) = delete;
+  std::unique_ptr<EVP_CIPHER_CTX, Free> it{EVP_CIPHER_CTX_new()};
 };
 
-AesGcm::AesGcm() : context_(std::make_unique<Context>()) {}
+AesGcm::AesGcm() : context_(std::make_unique<Context>()) { MURMUR_ASSERT(context_->it != nullptr); }
 AesGcm::~AesGcm() = default;
 
 void AesGcm::seal(const gossip::Key& key, const gossip::Nonce& nonce, std::string_view associated,
                   std::string_view plaintext, std::string& out) {
-  EVP_CIPHER_CTX* const context = context_->it;
+  EVP_CIPHER_CTX* const context = context_->it.get();
   const std::string_view iv(nonce.data(), nonce.size());
   must(EVP_EncryptInit_ex(context, cipher_for(key), nullptr, octets(key.bytes()), octets(iv)));
   int written = 0;
@@ -58,7 +54,7 @@ bool AesGcm::open(const gossip::Key& key, const gossip::Nonce& nonce, std::strin
   if (sealed.size() < gossip::kTagBytes) { return false; }
   const std::string_view ciphertext = sealed.substr(0, sealed.size() - gossip::kTagBytes);
   std::string tag(sealed.substr(ciphertext.size()));
-  EVP_CIPHER_CTX* const context = context_->it;
+  EVP_CIPHER_CTX* const context = context_->it.get();
   const std::string_view iv(nonce.data(), nonce.size());
   must(EVP_DecryptInit_ex(context, cipher_for(key), nullptr, octets(key.bytes()), octets(iv)));
   int written = 0;

@@ -22,11 +22,7 @@ struct Identity::Key {
 
 Identity::Identity(std::shared_ptr<const Key> key)
     : key_(std::move(key)),
-      public_key_(kPublicKeyBytes, '\0') {
-  std::size_t size = public_key_.size();
-  must(EVP_PKEY_get_raw_public_key(key_->it.get(), octets(public_key_), &size));
-  MURMUR_ASSERT(size == kPublicKeyBytes);
-}
+      public_key_(raw_public_key(key_->it.get(), kPublicKeyBytes)) {}
 
 Identity Identity::generate() {
   PkeyPtr key(EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519"));
@@ -87,15 +83,6 @@ std::string fingerprint(std::string_view public_key) {
 
 namespace {
 
-PkeyPtr key_of(const Identity& identity) {
-  const std::string pem = identity.to_pem();
-  const BioPtr bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  must(bio != nullptr);
-  PkeyPtr key(PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr));
-  must(key != nullptr);
-  return key;
-}
-
 /// Sets subject and issuer, which every certificate must have.
 void name(X509& certificate) {
   constexpr std::string_view kName = "murmur";
@@ -118,7 +105,7 @@ std::string to_der(X509& certificate) {
 }  // namespace
 
 std::string self_signed_certificate(const Identity& identity) {
-  const PkeyPtr key = key_of(identity);
+  const PkeyPtr& key = identity.key_->it;
   const X509Ptr certificate(X509_new());
   must(certificate != nullptr);
   must(X509_set_version(certificate.get(), X509_VERSION_3) == 1);
@@ -142,12 +129,7 @@ Result<std::string> certified_key(std::string_view der) {
   if (key == nullptr || EVP_PKEY_get_base_id(key) != EVP_PKEY_ED25519) {
     return Error{"the certificate does not contain an Ed25519 key"};
   }
-  std::string bytes(kPublicKeyBytes, '\0');
-  std::size_t size = bytes.size();
-  must(EVP_PKEY_get_raw_public_key(key, reinterpret_cast<unsigned char*>(bytes.data()), &size) ==
-       1);
-  MURMUR_ASSERT(size == kPublicKeyBytes);
-  return {boost::system::in_place_value, std::move(bytes)};
+  return {boost::system::in_place_value, raw_public_key(key, kPublicKeyBytes)};
 }
 
 }  // namespace murmur::crypto

@@ -28,6 +28,7 @@ class Identity {
   [[nodiscard]] std::string sign(std::string_view message) const;
 
  private:
+  friend std::string self_signed_certificate(const Identity& identity);
   struct Key;
   explicit Identity(std::shared_ptr<const Key> key);
 

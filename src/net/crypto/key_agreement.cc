@@ -10,13 +10,7 @@
 namespace murmur::crypto {
 namespace {
 
-using PkeyContextPtr = std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)>;
-
-PkeyContextPtr context_for(EVP_PKEY* key) {
-  PkeyContextPtr context(EVP_PKEY_CTX_new(key, nullptr), &EVP_PKEY_CTX_free);
-  MURMUR_ASSERT(context != nullptr);
-  return context;
-}
+using PkeyContextPtr = std::unique_ptr<EVP_PKEY_CTX, Free>;
 
 int length_of(std::string_view bytes) { return static_cast<int>(bytes.size()); }
 
@@ -28,10 +22,7 @@ struct AgreementKey::Key {
 
 AgreementKey::AgreementKey(std::shared_ptr<const Key> key)
     : key_(std::move(key)),
-      public_key_(kAgreementKeyBytes, '\0') {
-  std::size_t size = public_key_.size();
-  must(EVP_PKEY_get_raw_public_key(key_->it.get(), octets(public_key_), &size));
-}
+      public_key_(raw_public_key(key_->it.get(), kAgreementKeyBytes)) {}
 
 AgreementKey AgreementKey::generate() {
   PkeyPtr key(EVP_PKEY_Q_keygen(nullptr, nullptr, "X25519"));
@@ -52,7 +43,8 @@ std::optional<std::string> AgreementKey::shared_with(std::string_view other) con
   const PkeyPtr peer(
       EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, octets(other), other.size()));
   MURMUR_ASSERT(peer != nullptr);
-  const PkeyContextPtr context = context_for(key_->it.get());
+  const PkeyContextPtr context(EVP_PKEY_CTX_new(key_->it.get(), nullptr));
+  MURMUR_ASSERT(context != nullptr);
   must(EVP_PKEY_derive_init(context.get()));
   must(EVP_PKEY_derive_set_peer(context.get(), peer.get()));
   std::string secret(kAgreementKeyBytes, '\0');
@@ -64,7 +56,7 @@ std::optional<std::string> AgreementKey::shared_with(std::string_view other) con
 
 std::string derived(std::string_view secret, std::string_view salt, std::string_view purpose,
                     std::size_t size) {
-  const PkeyContextPtr context(EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nullptr), &EVP_PKEY_CTX_free);
+  const PkeyContextPtr context(EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nullptr));
   MURMUR_ASSERT(context != nullptr);
   must(EVP_PKEY_derive_init(context.get()));
   must(EVP_PKEY_CTX_set_hkdf_md(context.get(), EVP_sha256()));
