@@ -57,20 +57,19 @@ gossip::Endpoint endpoint_of(const asio::ip::address& address, std::uint16_t por
 
 /// A stream that is closed when its time is up.
 struct TimedStream {
-  explicit TimedStream(const asio::any_io_executor& executor, Duration time)
-      : socket(executor),
-        timer(executor, time) {}
   TimedStream(tcp::socket from, Duration time)
       : socket(std::move(from)),
         timer(socket.get_executor(), time) {}
 
-  static void watch(const std::shared_ptr<TimedStream>& self) {
+  static std::shared_ptr<TimedStream> start(tcp::socket from, Duration time) {
+    auto self = std::make_shared<TimedStream>(std::move(from), time);
     self->timer.async_wait([stream = std::weak_ptr(self)](const error_code& ec) {
       const auto open = stream.lock();
       if (ec || !open) { return; }
       open->expired = true;
       open->close();
     });
+    return self;
   }
   void close() {
     error_code ignored;  // errors while closing do not matter
@@ -144,8 +143,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void perform(const membership::Call& order) {
-    auto stream = std::make_shared<TimedStream>(acceptor_.get_executor(), order.timeout);
-    TimedStream::watch(stream);
+    auto stream = TimedStream::start(tcp::socket(acceptor_.get_executor()), order.timeout);
     calls_.emplace(order.call, stream);
     tasks_.spawn(converse(shared_from_this(), order.call, std::move(stream), order.to,
                           sealed_stream(order.bytes)));
@@ -271,8 +269,7 @@ class GossipTransport::Impl : public std::enable_shared_from_this<Impl> {
         visits_.size() < kVisitsMax && static_cast<std::size_t>(of_same) < kVisitsOfOneMax;
     if (ec || !is_room) { return; }
     const VisitId visit = visit_ids_.next();
-    auto stream = std::make_shared<TimedStream>(std::move(socket), config_.visit_time_max);
-    TimedStream::watch(stream);
+    auto stream = TimedStream::start(std::move(socket), config_.visit_time_max);
     visits_.emplace(visit, Visit{stream, from, {}});
     tasks_.spawn(serve(shared_from_this(), visit, std::move(stream)));
   }
