@@ -109,11 +109,6 @@ void ActiveRuns::add_text(Instant now, const AttemptOfRun& to, const prompt::Del
   touched_.push_back(to.run);
 }
 
-void ActiveRuns::end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
-                         Effects& out) {
-  end_attempt(now, of, std::move(result), {}, out);
-}
-
 void ActiveRuns::end_call(Instant now, CallId call, moa::GenerationResult&& result,
                           ByteCount traffic, Effects& out) {
   end_attempt(now, forget_call(call).of, std::move(result), traffic, out);

@@ -44,7 +44,9 @@ class ActiveRuns {
 
   // From the node's own engine.
   void add_text(Instant now, const AttemptOfRun& to, const prompt::Delta& delta, Effects& out);
-  void end_job(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result, Effects& out);
+  /// Tells a run how an attempt has ended.
+  void end_attempt(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
+                   ByteCount traffic, Effects& out);
 
   void on(const TextsRanked& input);
 
@@ -106,9 +108,6 @@ class ActiveRuns {
   /// Ends an open call, and tells its run.
   void end_call(Instant now, CallId call, moa::GenerationResult&& result, ByteCount traffic,
                 Effects& out);
-  /// Tells a run how an attempt has ended.
-  void end_attempt(Instant now, const AttemptOfRun& of, moa::GenerationResult&& result,
-                   ByteCount traffic, Effects& out);
   [[nodiscard]] Call forget_call(CallId call);
   /// Ends a run that its strategy would go on with. `active` is invalid afterwards.
   void break_off(Instant now, ActiveRun& active, Failure failure, Effects& out);

@@ -6,13 +6,6 @@
 
 namespace murmur::node {
 
-void Audience::recall(const membership::NameBook& keys) {
-  if (!names_) { return; }
-  for (const std::string& name : *names_) {
-    if (const auto* holder = keys.find(name)) { keys_.bind(name, holder->key); }
-  }
-}
-
 PeerDirectoryPtr Audience::among(PeerDirectoryPtr named) const {
   if (!names_) { return named; }
   std::vector<PeerDirectory::Entry> entries;
@@ -22,10 +15,10 @@ PeerDirectoryPtr Audience::among(PeerDirectoryPtr named) const {
   return std::make_shared<const PeerDirectory>(std::move(entries));
 }
 
-void Audience::learn(const membership::NameBook& cluster) {
+void Audience::learn(const membership::NameBook& book) {
   if (!names_) { return; }
   for (const std::string& name : *names_) {
-    const auto* const holder = cluster.find(name);
+    const auto* const holder = book.find(name);
     if (holder == nullptr) { continue; }
     if (keys_.find(name) == nullptr) { keys_.bind(name, holder->key); }
   }

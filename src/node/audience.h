@@ -33,10 +33,9 @@ class Audience {
 
   /// Returns the peers of a directory that may see the prompts. They have no keys.
   [[nodiscard]] PeerDirectoryPtr among(PeerDirectoryPtr named) const;
-  /// Takes the keys() of the last run, except those of names that it no longer has.
-  void recall(const membership::NameBook& keys);
-  /// Takes the keys that it lacks from the cluster's names.
-  void learn(const membership::NameBook& cluster);
+  /// Takes the keys that it lacks for its own names. Call it with the keys() of the last run first,
+  /// and then with the cluster's names.
+  void learn(const membership::NameBook& book);
   /// Returns whether a member may see the prompts. Call learn() first.
   [[nodiscard]] bool includes(std::string_view name, std::string_view key) const;
 

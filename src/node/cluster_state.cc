@@ -210,22 +210,23 @@ const PeerInfo* ClusterState::peer_info(std::string_view name) const {
 
 void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   tell_load(now, report, out);
+  const EngineReady& engine = report.engine;
   wanted_.memory = report.memory;
-  wanted_.model = report.model;
-  wanted_.model_hash = report.model_hash;
-  wanted_.weights_hash = report.weights_hash;
-  wanted_.lacks_tools = report.lacks_tools;
-  wanted_.guessing = report.guessing;
-  wanted_.parameters = report.parameters;
-  wanted_.offered_mebibytes = report.offered_mebibytes;
-  wanted_.context_tokens = report.context_tokens;
-  wanted_.features = features_ + (report.on_gpu ? "," + std::string(membership::kOnGpu) : "");
-  if (report.can_think) { wanted_.features.append(",").append(membership::kCanThink); }
-  if (report.sees) { wanted_.features.append(",").append(membership::kSees); }
+  wanted_.model = engine.model;
+  wanted_.model_hash = engine.model_hash;
+  wanted_.weights_hash = engine.weights_hash;
+  wanted_.lacks_tools = engine.lacks_tools;
+  wanted_.guessing = engine.guessing;
+  wanted_.parameters = engine.parameters;
+  wanted_.offered_mebibytes = engine.offered_mebibytes;
+  wanted_.context_tokens = engine.context_tokens;
+  wanted_.features = features_ + (engine.on_gpu ? "," + std::string(membership::kOnGpu) : "");
+  if (engine.can_think) { wanted_.features.append(",").append(membership::kCanThink); }
+  if (engine.sees) { wanted_.features.append(",").append(membership::kSees); }
   wanted_.prefill_tokens_per_s = rounded(report.prefill_tokens_per_s);
   wanted_.decode_tokens_per_s = rounded(report.decode_tokens_per_s);
   wanted_.own_percent = percent(report.own_share);
-  wanted_.load = report.model.empty()
+  wanted_.load = engine.model.empty()
                      ? membership::LoadBucket::Free
                      : load_bucket(own_.load, report.load.free_slots, report.load.wait_estimate);
   const std::size_t members = membership_.members().size();
@@ -327,10 +328,6 @@ void ClusterState::note(Instant /*now*/, const membership::ProbeLate& late,
   probe_late_max_ = std::max(probe_late_max_, late.by);
 }
 
-const NodeMeta& ClusterState::meta_of(const membership::Record& record) const {
-  return record.signed_meta(signatures_)->meta;
-}
-
 void ClusterState::read_record(const membership::RecordPtr& record, std::vector<PeerChange>& out) {
   PeerInfo& member = peer_infos_[record->name];
   const auto& read = record->signed_meta(signatures_);
@@ -339,7 +336,7 @@ void ClusterState::read_record(const membership::RecordPtr& record, std::vector<
   member.genuine = read && read->genuine;
   if (!takes_proposals(member)) { return lose(record->name, say("peer_takes_no_proposals"), out); }
   const membership::RecordPtr before = std::exchange(member.asked_by, record);
-  if (before && meta_of(*before) == *member.meta) { return; }
+  if (before && before->signed_meta(signatures_)->meta == *member.meta) { return; }
   out.push_back(PeerCame{record});
 }
 

@@ -93,17 +93,7 @@ using PeerChange = std::variant<PeerCame, PeerDoubted, PeerWent>;
 
 /// The report of this node about itself to the cluster.
 struct SelfReport {
-  std::string model;  ///< empty: it can answer nothing
-  std::string model_hash;
-  std::uint64_t parameters = 0;
-  std::uint32_t context_tokens = 0;
-  bool on_gpu = false;
-  bool can_think = false;
-  bool sees = false;
-  bool lacks_tools = false;
-  std::string weights_hash = {};
-  membership::Guessing guessing = {};
-  std::uint32_t offered_mebibytes = 0;
+  EngineReady engine = {};  ///< without a model: it can answer nothing
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
   double own_share = 0;  ///< share of its slots' time for its own user's work
@@ -168,7 +158,6 @@ class ClusterState {
 
   void doubt(Instant now, const std::string& name, bool is_suspect, std::vector<PeerChange>& out);
   void read_record(const membership::RecordPtr& record, std::vector<PeerChange>& out);
-  [[nodiscard]] const membership::NodeMeta& meta_of(const membership::Record& record) const;
   void lose(std::string_view name, Sentence reason, std::vector<PeerChange>& out);
 
   /// Converts to Membership's time, which begins when the node enters the cluster. That may be long

@@ -187,8 +187,9 @@ void NodeCore::deliver_end(Instant now, JobDispatcher::Ended&& job,
                    examiner_.end(now, self_.id, job.end);
                  },
                  [&](const AttemptOfRun& of_run) {
-                   runs_.end_job(now, of_run,
-                                 {.failure = std::move(failure), .end = std::move(job.end)}, out);
+                   moa::GenerationResult result{.failure = std::move(failure),
+                                                .end = std::move(job.end)};
+                   runs_.end_attempt(now, of_run, std::move(result), {}, out);
                  },
              },
              job.owner);

@@ -147,8 +147,6 @@ class NodeCore {
   void fail(RequestId request, Failure failure, Effects& out);
   /// Notes which job answers a request, or tells it why there is none.
   void await(RequestId request, std::variant<JobId, Failure> job, Effects& out);
-  void answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                     prompt::Generation&& generation, const queueing::Demand& demand, Effects& out);
 
   // The peers that this node may ask (node_inputs.cc).
   void handle(Instant now, const std::vector<PeerChange>& changes, Effects& out);

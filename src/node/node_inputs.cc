@@ -34,7 +34,7 @@ void NodeCore::on(Instant now, const ClusterEntered& input, Effects& /*out*/) {
   const auto slots = static_cast<std::uint32_t>(dispatcher_.queue().slots());
   cluster_ = std::make_unique<ClusterState>(now, input, rng_.next(), slots, own_work_only_,
                                             *records_, *signatures_);
-  audience_.recall(input.audience_keys);
+  audience_.learn(input.audience_keys);
   audience_.learn(input.names);
 }
 
@@ -142,17 +142,7 @@ wire::Load NodeCore::load(Instant now) const {
 
 SelfReport NodeCore::self_report(Instant now) const {
   if (dispatcher_.engine_is_gone()) { return {.load = load(now), .memory = memory_}; }
-  return {.model = engine_.model,
-          .model_hash = engine_.model_hash,
-          .parameters = engine_.parameters,
-          .context_tokens = engine_.context_tokens,
-          .on_gpu = engine_.on_gpu,
-          .can_think = engine_.can_think,
-          .sees = engine_.sees,
-          .lacks_tools = engine_.lacks_tools,
-          .weights_hash = engine_.weights_hash,
-          .guessing = engine_.guessing,
-          .offered_mebibytes = engine_.offered_mebibytes,
+  return {.engine = engine_,
           .prefill_tokens_per_s = dispatcher_.speeds(now).prefill(),
           .decode_tokens_per_s = dispatcher_.speeds(now).decode(),
           .own_share = dispatcher_.queue().own_load(now),
@@ -182,14 +172,15 @@ void NodeCore::on(Instant now, const PromptSubmitted& input, Effects& out) {
 }
 
 void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
+  if (draining_) { return fail(input.request, kDraining, out); }
+  const AnswerOfRequest answer{input.request};
   const auto job_class =
       input.generation.is_for_member ? queueing::JobClass::Aggregate : queueing::JobClass::Local;
-  if (input.generation.is_background && !draining_) {
-    const AnswerOfRequest answer{input.request};
-    return await(input.request,
-                 dispatcher_.offer_background(now, answer, job_class, input.generation), out);
-  }
-  answer_by_job(now, {input.request}, job_class, input.generation, demand_of(input), out);
+  auto job =
+      input.generation.is_background
+          ? dispatcher_.offer_background(now, answer, job_class, input.generation)
+          : dispatcher_.offer(now, answer, job_class, input.generation, demand_of(input), out);
+  await(input.request, std::move(job), out);
 }
 
 void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
@@ -201,8 +192,8 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   if (propose.is_spare && !takes_exams_) {
     return fail(input.request, {FailureKind::EngineUnavailable, "it runs with --no-exam"}, out);
   }
+  prompt::ChatGeneration chat{propose.prompt, propose.sampling, propose.form};
   if (propose.is_spare) {
-    prompt::ChatGeneration chat{propose.prompt, propose.sampling, propose.form};
     if (const ExamAnswers::Kept* const kept = exam_answers_.find(chat)) {
       out.actions.emplace_back(ReplyPiece{input.request, {.text = kept->text}});
       out.actions.emplace_back(ReplyEnd{input.request, kept->end});
@@ -217,10 +208,9 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   const auto job_class = propose.is_answer   ? queueing::JobClass::Aggregate
                          : propose.layer > 1 ? queueing::JobClass::Refine
                                              : queueing::JobClass::Propose;
+  const AnswerOfRequest answer{input.request, propose.is_answer || propose.live};
   if (propose.is_background) {
-    auto taken = dispatcher_.offer_background(
-        now, AnswerOfRequest{input.request, propose.is_answer || propose.live}, job_class,
-        prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form});
+    auto taken = dispatcher_.offer_background(now, answer, job_class, std::move(chat));
     return await(input.request, std::move(taken), out);
   }
   const Duration wait = dispatcher_.queue().wait_estimate(propose.client);
@@ -228,17 +218,8 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
     // Work that would end after its asker gave up would only delay others.
     return fail(input.request, {FailureKind::QueueFull, say("queue_too_long"), wait}, out);
   }
-  answer_by_job(now, {input.request, propose.is_answer || propose.live}, job_class,
-                prompt::ChatGeneration{propose.prompt, propose.sampling, propose.form},
-                demand_of(propose), out);
-}
-
-void NodeCore::answer_by_job(Instant now, AnswerOfRequest answer, queueing::JobClass job_class,
-                             prompt::Generation&& generation, const queueing::Demand& demand,
-                             Effects& out) {
-  if (draining_) { return fail(answer.request, kDraining, out); }
-  await(answer.request,
-        dispatcher_.offer(now, answer, job_class, std::move(generation), demand, out), out);
+  auto job = dispatcher_.offer(now, answer, job_class, std::move(chat), demand_of(propose), out);
+  await(input.request, std::move(job), out);
 }
 
 void NodeCore::await(RequestId request, std::variant<JobId, Failure> job, Effects& out) {
