@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "answers/trust/reliability.h"
-#include "base/backoff.h"
 #include "base/result.h"
 #include "node/peer_choice.h"
 
@@ -138,7 +137,7 @@ std::vector<NodeId> PeerTable::draw_named(Instant now, std::size_t count, Rng& r
 
 bool PeerTable::is_up(NodeId peer, Instant now) const {
   const auto backoff = backoffs_.find(peer);
-  if (backoff != backoffs_.end() && backoff->second.until > now) { return false; }
+  if (backoff != backoffs_.end() && backoff->second.holds(now)) { return false; }
   const auto found = found_.find(peer);
   return found == found_.end() || !found->second.doubtful;
 }
@@ -169,12 +168,10 @@ bool PeerTable::may_get(NodeId peer, wire::Abilities needed) const {
 Duration PeerTable::failed(NodeId peer, Instant now) {
   MURMUR_ASSERT(!name(peer).empty());
   unable_.erase(peer);
-  Backoff& backoff = backoffs_[peer];
+  Backoff& backoff = backoffs_.try_emplace(peer, kBackoffMin, kBackoffMax).first->second;
   // Several open calls to one peer fail together: that is one failure, not several.
-  if (backoff.until > now) { return backoff.until - now; }
-  backoff.length = next_pause(backoff.length, kBackoffMin, kBackoffMax);
-  backoff.until = now + backoff.length;
-  return backoff.length;
+  backoff.fail(now);
+  return backoff.end(now) - now;
 }
 
 void PeerTable::heard(NodeId peer) { backoffs_.erase(peer); }

@@ -12,6 +12,7 @@
 
 #include "answers/prompt/generation.h"
 #include "answers/trust/spare_weights.h"
+#include "base/backoff.h"
 #include "base/ids.h"
 #include "base/rng.h"
 #include "base/time.h"
@@ -133,10 +134,6 @@ class PeerTable {
   void heard(NodeId peer, const wire::Load& load);
 
  private:
-  struct Backoff {
-    Duration length{0};  // of the last pause
-    Instant until;
-  };
   struct Found {
     std::string name;
     PeerTraits traits;
