@@ -40,12 +40,11 @@ void Agreement::add_random(bool agrees) {
 
 void Agreement::add(Kind kind, bool agrees) {
   constexpr Rule kRareLines{0.40546, -1.38630, 100};
-  const auto is_out = [&] { return verdict_ != Verdict::Open && verdict_ != Verdict::Agrees; };
-  if (is_out()) { return; }
+  if (!goes_on()) { return; }
   ++compared_;
   agreed_ += agrees ? 1U : 0U;
   if (kind.is_random) { add_random(agrees); }
-  if (is_out()) { return; }
+  if (!goes_on()) { return; }
   if (kind.is_rare && !rare_.add(kRareLines, agrees)) {
     // If few answers are alike, nearly all lines are rare, and that says nothing to the user.
     verdict_ = 2 * agreed_ > compared_ ? Verdict::DiffersOnRare : Verdict::Differs;
@@ -55,7 +54,7 @@ void Agreement::add(Kind kind, bool agrees) {
 }
 
 void Agreement::add_free_text() {
-  if (verdict_ != Verdict::Open && verdict_ != Verdict::Agrees) { return; }
+  if (!goes_on()) { return; }
   ++free_texts_;
   add_random(false);
 }
@@ -97,11 +96,6 @@ std::optional<std::uint64_t> hash_of(const std::optional<std::string>& comparabl
   return hash.value();
 }
 
-bool Samples::Trial::goes_on() const {
-  return agreement.verdict() == Agreement::Verdict::Open ||
-         agreement.verdict() == Agreement::Verdict::Agrees;
-}
-
 bool Samples::Trial::has_room() const {
   std::size_t bytes = 0;
   for (const Reference& reference : queue) { bytes += reference.bytes; }
@@ -111,7 +105,7 @@ bool Samples::Trial::has_room() const {
 // Free texts wait for their turn. Counted at once, they would outrun the answers of a slow model.
 void Samples::Trial::tidy() {
   for (; !queue.empty() && !queue.front().answer; queue.pop_front()) { agreement.add_free_text(); }
-  if (!goes_on()) { queue.clear(); }
+  if (!agreement.goes_on()) { queue.clear(); }
 }
 
 const Agreement* Samples::agreement(const std::string& model) const {
@@ -125,7 +119,7 @@ bool Samples::admits(const std::string& model) const {
 }
 
 bool Samples::needs_answers() const {
-  return std::ranges::any_of(trials_, [](const auto& it) { return it.second.goes_on(); });
+  return std::ranges::any_of(trials_, [](const auto& it) { return it.second.agreement.goes_on(); });
 }
 
 bool Samples::needs_drawn_lines() const {
@@ -161,7 +155,7 @@ bool Samples::is_rare(const Reference& reference) const {
 void Samples::offer(const Reference& reference) {
   if (reference.answer) { count_answer(*reference.answer); }
   for (auto& [model, trial] : trials_) {
-    if (!trial.goes_on() || !trial.has_room()) { continue; }
+    if (!trial.agreement.goes_on() || !trial.has_room()) { continue; }
     Reference taken = reference;
     taken.is_random = trial.agreement.needs_random() ? reference.is_random
                                                      : std::exchange(trial.owes_random, false);

@@ -42,6 +42,10 @@ class Agreement {
   void add_free_text();
 
   [[nodiscard]] Verdict verdict() const { return verdict_; }
+  /// Returns whether the model is still tested or spot-checked.
+  [[nodiscard]] bool goes_on() const {
+    return verdict_ == Verdict::Open || verdict_ == Verdict::Agrees;
+  }
   /// Returns whether it is open and waits for lines of the first test.
   [[nodiscard]] bool needs_random() const { return verdict_ == Verdict::Open && !all_.has_passed; }
   [[nodiscard]] bool needs_rare() const { return verdict_ == Verdict::Open && all_.has_passed; }
@@ -118,7 +122,6 @@ class Samples {
 
  private:
   struct Trial {
-    [[nodiscard]] bool goes_on() const;
     [[nodiscard]] bool has_room() const;
     /// Counts the free texts whose turn has come, and drops what a verdict has made needless.
     void tidy();
