@@ -1,8 +1,8 @@
 #include "node/wire/abilities.h"
 
-#include <algorithm>
 #include <system_error>
 
+#include "base/mime.h"
 #include "base/numbers.h"
 
 namespace murmur::wire {
@@ -23,8 +23,7 @@ std::string to_feature(Abilities abilities) {
 
 std::optional<Abilities> abilities_in(std::string_view features) {
   while (!features.empty()) {
-    std::string_view word = features.substr(0, features.find(','));
-    features.remove_prefix(std::min(word.size() + 1, features.size()));
+    std::string_view word = take_before(features, ",");
     if (!word.starts_with(kAbilitiesWord)) { continue; }
     word.remove_prefix(kAbilitiesWord.size());
     if (const auto bits = as_number<decltype(Abilities::bits)>(word)) { return Abilities{*bits}; }

@@ -12,19 +12,15 @@ namespace {
 
 constexpr std::size_t kRunDigits = 16;
 
-/// Reads all of `text` as a number in [min, max].
-Result<std::uint64_t> parse_number(std::string_view text, int base, std::uint64_t min,
-                                   std::uint64_t max) {
-  const auto value = as_number<std::uint64_t>(text, base);
-  if (!value || *value < min || *value > max) {
-    return Error{"must be a whole number from " + std::to_string(min) + " to " +
-                 std::to_string(max)};
-  }
-  return *value;
+Error about(std::string_view header, const std::string& what) {
+  return Error{std::string(header) + ": " + what};
 }
 
-Error about(std::string_view header, const Error& error) {
-  return Error{std::string(header) + ": " + error.message};
+/// Reads all of a header's `text` as a number in [1, max].
+Result<std::uint32_t> parse_number(std::string_view header, std::string_view text,
+                                   std::uint32_t max) {
+  if (const auto value = as_number_within<std::uint32_t>(text, 1, max)) { return *value; }
+  return about(header, "must be a whole number from 1 to " + std::to_string(max));
 }
 
 }  // namespace
@@ -53,25 +49,25 @@ ProposeHeaders encode_headers(const Propose& propose) {
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
-  const auto run = parse_number(headers.run, 16, 0, UINT64_MAX);
+  const auto run = as_number<std::uint64_t>(headers.run, 16);
   if (!run || headers.run.size() != kRunDigits) {
-    return about(kRunHeader, Error{"must be 16 hex digits"});
+    return about(kRunHeader, "must be 16 hex digits");
   }
-  const auto layer = parse_number(headers.layer, 10, 1, kLayersMax);
-  if (!layer) { return about(kLayerHeader, layer.error()); }
-  const auto time_left = parse_number(headers.time_left_ms, 10, 1, kTimeLeftMax / 1ms);
-  if (!time_left) { return about(kTimeLeftHeader, time_left.error()); }
+  const auto layer = parse_number(kLayerHeader, headers.layer, kLayersMax);
+  if (!layer) { return layer.error(); }
+  const auto time_left = parse_number(kTimeLeftHeader, headers.time_left_ms, kTimeLeftMax / 1ms);
+  if (!time_left) { return time_left.error(); }
   for (const auto& [name, value] :
        {std::pair{kLiveHeader, &headers.live}, std::pair{kAnswerHeader, &headers.answer},
         std::pair{kSpareHeader, &headers.spare},
         std::pair{kBackgroundHeader, &headers.background}}) {
-    if (!value->empty() && *value != "1") { return about(name, Error{"must be 1 or absent"}); }
+    if (!value->empty() && *value != "1") { return about(name, "must be 1 or absent"); }
   }
   const auto siblings =
-      parse_number(headers.siblings.empty() ? "1" : headers.siblings, 10, 1, UINT32_MAX);
-  if (!siblings) { return about(kSiblingsHeader, siblings.error()); }
+      parse_number(kSiblingsHeader, headers.siblings.empty() ? "1" : headers.siblings, UINT32_MAX);
+  if (!siblings) { return siblings.error(); }
   into.run = RunId{*run};
-  into.layer = static_cast<std::uint32_t>(*layer);
+  into.layer = *layer;
   into.time_left = std::chrono::milliseconds(*time_left);
   into.live = headers.live == "1";
   into.is_answer = headers.answer == "1";
@@ -79,7 +75,7 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.is_background = headers.background == "1";
   into.sampling.may_share = headers.share == "1";
   into.sampling.asker = headers.keep == "1" ? prompt::Asker::KeepingMember : prompt::Asker::Member;
-  into.sampling.siblings = static_cast<std::uint32_t>(*siblings);
+  into.sampling.siblings = *siblings;
   return {};
 }
 

@@ -11,16 +11,16 @@
 namespace murmur::wire {
 namespace {
 
-constexpr std::uint64_t kWaitMsMax = kWaitEstimateMax / 1ms;
-constexpr std::uint64_t kHundredthsMax = 65'535;
+constexpr std::uint32_t kWaitMsMax = kWaitEstimateMax / 1ms;
+constexpr std::uint32_t kHundredthsMax = 65'535;
 
 /// The numbers as both forms carry them.
 struct Figures {
-  std::uint64_t waiting = 0;
-  std::uint64_t running = 0;
-  std::uint64_t free_slots = 0;
-  std::uint64_t wait_ms = 0;
-  std::uint64_t rho_hundredths = 0;
+  std::uint32_t waiting = 0;
+  std::uint32_t running = 0;
+  std::uint32_t free_slots = 0;
+  std::uint32_t wait_ms = 0;
+  std::uint32_t rho_hundredths = 0;
 };
 
 Figures figures_of(const Load& load) {
@@ -31,25 +31,25 @@ Figures figures_of(const Load& load) {
   return {.waiting = std::min(load.waiting, kLoadJobsMax),
           .running = std::min(load.running, kLoadJobsMax),
           .free_slots = std::min(load.free_slots, kLoadJobsMax),
-          .wait_ms = static_cast<std::uint64_t>(wait_ms.count()),
-          .rho_hundredths = static_cast<std::uint64_t>(std::lround(rho * 100))};
+          .wait_ms = static_cast<std::uint32_t>(wait_ms.count()),
+          .rho_hundredths = static_cast<std::uint32_t>(std::lround(rho * 100))};
 }
 
 Load load_of(const Figures& figures) {
-  return {.waiting = static_cast<std::uint32_t>(figures.waiting),
-          .running = static_cast<std::uint32_t>(figures.running),
-          .free_slots = static_cast<std::uint32_t>(figures.free_slots),
+  return {.waiting = figures.waiting,
+          .running = figures.running,
+          .free_slots = figures.free_slots,
           .wait_estimate = std::chrono::milliseconds(figures.wait_ms),
           .offered_load = static_cast<double>(figures.rho_hundredths) / 100};
 }
 
 /// Removes "name=number" and the separator after it from the front of `rest`. Returns false if
 /// something else is there.
-bool take(std::string_view& rest, std::string_view name, std::uint64_t max, std::uint64_t& into,
+bool take(std::string_view& rest, std::string_view name, std::uint32_t max, std::uint32_t& into,
           std::string_view separator) {
   if (!rest.starts_with(name)) { return false; }
   rest.remove_prefix(name.size());
-  const auto number = take_leading<std::uint64_t>(rest);
+  const auto number = take_leading<std::uint32_t>(rest);
   if (!number || *number > max) { return false; }
   into = *number;
   if (!rest.starts_with(separator)) { return false; }
@@ -58,17 +58,17 @@ bool take(std::string_view& rest, std::string_view name, std::uint64_t max, std:
 }
 
 /// Reads "rho=0.43", always with two decimals. Nothing may follow.
-bool take_rho(std::string_view& rest, std::uint64_t& hundredths) {
-  std::uint64_t whole = 0;
-  std::uint64_t fraction = 0;
+bool take_rho(std::string_view& rest, std::uint32_t& hundredths) {
+  std::uint32_t whole = 0;
+  std::uint32_t fraction = 0;
   if (!take(rest, "rho=", kHundredthsMax / 100, whole, ".")) { return false; }
   if (rest.size() != 2 || !take(rest, "", 99, fraction, "") || !rest.empty()) { return false; }
   hundredths = whole * 100 + fraction;
   return hundredths <= kHundredthsMax;
 }
 
-std::uint64_t get(std::string_view& in, std::size_t bytes) {
-  const std::uint64_t value = from_big_endian(in.substr(0, bytes));
+std::uint32_t get(std::string_view& in, std::size_t bytes) {
+  const auto value = static_cast<std::uint32_t>(from_big_endian(in.substr(0, bytes)));
   in.remove_prefix(bytes);
   return value;
 }
@@ -91,13 +91,9 @@ std::string to_header(const Load& load) {
   const Figures figures = figures_of(load);
   std::array<char, 96> text{};
   std::snprintf(text.data(), text.size(),
-                "waiting=%llu, running=%llu, free=%llu, wait-ms=%llu, rho=%llu.%02llu",
-                static_cast<unsigned long long>(figures.waiting),
-                static_cast<unsigned long long>(figures.running),
-                static_cast<unsigned long long>(figures.free_slots),
-                static_cast<unsigned long long>(figures.wait_ms),
-                static_cast<unsigned long long>(figures.rho_hundredths / 100),
-                static_cast<unsigned long long>(figures.rho_hundredths % 100));
+                "waiting=%u, running=%u, free=%u, wait-ms=%u, rho=%u.%02u", figures.waiting,
+                figures.running, figures.free_slots, figures.wait_ms, figures.rho_hundredths / 100,
+                figures.rho_hundredths % 100);
   return text.data();
 }
 
@@ -146,7 +142,7 @@ std::string encode_chats(const std::vector<std::uint32_t>& keys) {
 std::vector<std::uint32_t> chats_after_load(std::string_view bytes) {
   std::vector<std::uint32_t> keys;
   bytes.remove_prefix(std::min(kLoadBytes, bytes.size()));
-  while (bytes.size() >= 4) { keys.push_back(static_cast<std::uint32_t>(get(bytes, 4))); }
+  while (bytes.size() >= 4) { keys.push_back(get(bytes, 4)); }
   return keys;
 }
 
