@@ -10,15 +10,6 @@ namespace {
 
 constexpr JsonReader::Limits kEventLimits{.depth = 64, .values = 200'000};
 
-class ChatAssembler final : public AnswerAssembler {
- public:
-  Result<void> add(std::string_view json) override { return assembler_.add(json); }
-  [[nodiscard]] std::string finish() const override { return assembler_.finish(); }
-
- private:
-  StreamAssembler assembler_;
-};
-
 /// Uses a response's last event, which contains the whole answer. Without a stream, it also has the
 /// time of completion.
 class ResponseAssembler final : public AnswerAssembler {
@@ -63,7 +54,7 @@ class WholeAssembler final : public AnswerAssembler {
 
 std::unique_ptr<AnswerAssembler> make_assembler(ApiFormat api_format, std::string_view body) {
   switch (api_format) {
-    case ApiFormat::Chat: return std::make_unique<ChatAssembler>();
+    case ApiFormat::Chat: return std::make_unique<StreamAssembler>();
     case ApiFormat::Text: return make_text_assembler();
     case ApiFormat::Native: return make_native_assembler(body);
     case ApiFormat::Responses: return std::make_unique<ResponseAssembler>();

@@ -16,7 +16,6 @@
 namespace murmur::openai {
 namespace {
 
-constexpr std::size_t kBytesMax = 64U << 20U;
 constexpr std::uint64_t kIndexMax = 127;  // for choices, and for the tool calls of each
 /// Log-probabilities list up to 20 tokens, with their bytes, for each token.
 constexpr JsonReader::Limits kChunkLimits{.depth = 32, .values = 200'000};
@@ -175,8 +174,6 @@ void StreamAssembler::State::add_tail(const Field& chunk) {
 
 StreamAssembler::StreamAssembler() : state_(std::make_unique<State>()) {}
 StreamAssembler::~StreamAssembler() = default;
-StreamAssembler::StreamAssembler(StreamAssembler&&) noexcept = default;
-StreamAssembler& StreamAssembler::operator=(StreamAssembler&&) noexcept = default;
 
 Result<void> StreamAssembler::add(std::string_view chunk_json) {
   JsonReader reader(chunk_json, kChunkLimits);
@@ -186,7 +183,7 @@ Result<void> StreamAssembler::add(std::string_view chunk_json) {
   state_->add_head(chunk);
   state_->add_tail(chunk);
   if (reader.problem()) { return Error{reader.problem()->message}; }
-  if (state_->bytes > kBytesMax) { return Error{"the answer is longer than 64 MiB"}; }
+  if (state_->bytes > kAnswerBytesMax) { return Error{"the answer is longer than 64 MiB"}; }
   return {};
 }
 
@@ -477,7 +474,6 @@ std::unique_ptr<AnswerAssembler> make_native_assembler(std::string_view body) {
 
 namespace {
 
-constexpr JsonReader::Limits kTextLimits{.depth = 32, .values = 200'000};
 constexpr std::uint64_t kTextsMax = 1023;  // prompts times answers to each
 
 struct TextChoice {
@@ -508,7 +504,7 @@ void write_choice(JsonWriter& out, const TextChoice& choice) {
 class TextAssembler final : public AnswerAssembler {
  public:
   Result<void> add(std::string_view json) override {
-    JsonReader reader(json, kTextLimits);
+    JsonReader reader(json, kChunkLimits);
     const Field root = reader.root();
     for (const Field& piece : root["choices"].items(kTextsMax + 1)) { add_piece(piece, root); }
     if (reader.problem()) { return Error{reader.problem()->message}; }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "answers/trace/trace.h"
+#include "api/streams/answer_assembler.h"
 #include "base/result.h"
 
 namespace murmur::openai {
@@ -14,17 +15,16 @@ namespace murmur::openai {
 /// reliably there. A client that wants no stream gets the same answer: every choice with its
 /// content, reasoning, tool calls (merged by index), log-probabilities and finish reason, and usage
 /// and timings.
-class StreamAssembler {
+class StreamAssembler final : public AnswerAssembler {
  public:
   StreamAssembler();
-  ~StreamAssembler();
-  StreamAssembler(StreamAssembler&&) noexcept;
-  StreamAssembler& operator=(StreamAssembler&&) noexcept;
+  ~StreamAssembler() override;
 
   /// Adds one `data:` payload. Fails if it is not a chunk, or if the answer grows beyond 64 MiB.
-  [[nodiscard]] Result<void> add(std::string_view chunk_json);
+  [[nodiscard]] Result<void> add(std::string_view chunk_json) override;
   /// Returns the `chat.completion` object, with `trace` as `murmur` if it is set.
-  [[nodiscard]] std::string finish(const moa::RunTrace* trace = nullptr) const;
+  [[nodiscard]] std::string finish(const moa::RunTrace* trace) const;
+  [[nodiscard]] std::string finish() const override { return finish(nullptr); }
 
  private:
   struct State;
