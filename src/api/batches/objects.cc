@@ -10,14 +10,6 @@
 namespace murmur::openai {
 namespace {
 
-void write_listed(JsonWriter& out, const FileObject& file) {
-  out.begin_object().member("id", file.id).member("object", "file").member("bytes", file.bytes);
-  out.member("created_at", file.created_at);
-  NullableWriter{out}.number("expires_at", file.expires_at);
-  out.member("filename", file.filename).member("purpose", file.purpose);
-  out.member("status", "processed").key("status_details").null().end_object();
-}
-
 std::string_view media_type_of(std::string_view name) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kTypes{
       {{"pdf", "application/pdf"},
@@ -89,7 +81,30 @@ void write_batch_extras(JsonWriter& out, const BatchObject& batch) {
   out.end_array().end_object();
 }
 
-void write_listed(JsonWriter& out, const BatchObject& batch) {
+template <class Object>
+std::string page_of_list(const std::vector<Object>& objects, bool has_more) {
+  JsonWriter out;
+  out.begin_object().member("object", "list").key("data").begin_array();
+  for (const Object& object : objects) { out.raw(to_json(object)); }
+  const NullableWriter nullable{out.end_array()};
+  nullable.text("first_id", objects.empty() ? "" : objects.front().id);
+  nullable.text("last_id", objects.empty() ? "" : objects.back().id);
+  return out.member("has_more", has_more).end_object().take();
+}
+
+}  // namespace
+
+std::string to_json(const FileObject& file) {
+  JsonWriter out;
+  out.begin_object().member("id", file.id).member("object", "file").member("bytes", file.bytes);
+  out.member("created_at", file.created_at);
+  NullableWriter{out}.number("expires_at", file.expires_at);
+  out.member("filename", file.filename).member("purpose", file.purpose);
+  return out.member("status", "processed").key("status_details").null().end_object().take();
+}
+
+std::string to_json(const BatchObject& batch) {
+  JsonWriter out;
   const NullableWriter nullable{out.begin_object().member("id", batch.id)};
   out.member("object", "batch").member("endpoint", batch.endpoint);
   out.member("input_file_id", batch.input_file_id);
@@ -101,32 +116,7 @@ void write_listed(JsonWriter& out, const BatchObject& batch) {
   write_batch_counts(out, batch);
   nullable.json("metadata", batch.metadata);
   write_batch_extras(out, batch);
-  out.end_object();
-}
-
-template <class Object>
-std::string page_of_list(const std::vector<Object>& objects, bool has_more) {
-  JsonWriter out;
-  out.begin_object().member("object", "list").key("data").begin_array();
-  for (const Object& object : objects) { write_listed(out, object); }
-  const NullableWriter nullable{out.end_array()};
-  nullable.text("first_id", objects.empty() ? "" : objects.front().id);
-  nullable.text("last_id", objects.empty() ? "" : objects.back().id);
-  return out.member("has_more", has_more).end_object().take();
-}
-
-}  // namespace
-
-std::string to_json(const FileObject& file) {
-  JsonWriter out;
-  write_listed(out, file);
-  return out.take();
-}
-
-std::string to_json(const BatchObject& batch) {
-  JsonWriter out;
-  write_listed(out, batch);
-  return out.take();
+  return out.end_object().take();
 }
 
 std::string to_json(const std::vector<FileObject>& files, bool has_more) {
