@@ -135,7 +135,7 @@ moa::ReadingProgress read_reading_progress(const Field& progress) {
     read.state = static_cast<moa::ReadingProgress::State>(state - kReadingStates.begin());
   }
   for (const Field& part : progress["at"].items(progress["at"].size())) {
-    read.at.push_back(static_cast<std::uint32_t>(part.whole_number(0, UINT32_MAX).value_or(0)));
+    read.at.push_back(part.count(0, UINT32_MAX).value_or(0));
   }
   return read;
 }

@@ -11,16 +11,12 @@
 namespace murmur::openai {
 namespace {
 
-constexpr std::uint64_t kCountMax = 1'000'000'000;
+constexpr std::uint32_t kCountMax = 1'000'000'000;
 constexpr double kTimingMsMax = 86'400'000;
 /// Log-probabilities are long.
 constexpr JsonReader::Limits kStreamLimits{.depth = 64, .values = 200'000};
 
-std::optional<std::uint32_t> tokens(const Field& field) {
-  const auto count = field.whole_number(0, kCountMax);
-  if (!count) { return std::nullopt; }
-  return static_cast<std::uint32_t>(*count);
-}
+std::optional<std::uint32_t> tokens(const Field& field) { return field.count(0, kCountMax); }
 
 bool has_text(const Field& field) { return field.is_text() && !field.text()->empty(); }
 
@@ -123,8 +119,7 @@ std::string text_or_empty(const Field& field, std::size_t bytes_max) {
 /// Returns a code that is an HTTP status, as in llama-server and vLLM.
 unsigned status_in(const Field& code) {
   if (code.is_text()) { return 0; }
-  const std::optional<std::uint64_t> status = code.whole_number(400, 599);
-  return status ? static_cast<unsigned>(*status) : 0;
+  return code.count(400, 599).value_or(0);
 }
 
 /// Returns the status of an error in a stream that names none. LM Studio reports an overflow so.

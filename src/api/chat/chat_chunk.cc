@@ -14,7 +14,7 @@
 namespace murmur::openai {
 namespace {
 
-constexpr std::uint64_t kTokensMax = 1'000'000'000;
+constexpr std::uint32_t kTokensMax = 1'000'000'000;
 constexpr double kDayMs = 86'400'000;  // no proposal may take longer (wire::kTimeLeftMax)
 constexpr std::size_t kModelNameBytesMax = 256;
 constexpr std::size_t kPartnersMax = 16;
@@ -37,9 +37,7 @@ std::optional<prompt::FinishReason> read_finish(const Field& field) {
   return *reason == "length" ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
 }
 
-std::uint32_t read_tokens(const Field& field) {
-  return static_cast<std::uint32_t>(field.whole_number(0, kTokensMax).value_or(0));
-}
+std::uint32_t read_tokens(const Field& field) { return field.count(0, kTokensMax).value_or(0); }
 
 std::optional<prompt::Usage> read_usage(const Field& field) {
   if (!field.exists()) { return std::nullopt; }

@@ -61,7 +61,7 @@ constexpr auto kCutMembers = [](auto& truncated, const auto& member) {
 };
 
 Failure failure_in(const Field& line) {
-  const auto status = static_cast<unsigned>(line["status"].whole_number(400, 599).value_or(502));
+  const unsigned status = line["status"].count(400, 599).value_or(502);
   Failure failure = to_failure(status, line["failure"].json(), "");
   failure.retry_after = from_seconds(line["retry_after"].number(0, 3600).value_or(0));
   if (line["said"].is_object()) {
@@ -127,7 +127,7 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   const bool may_share = head["share"].boolean().value_or(false);
   const auto asker =
       head["keep"].boolean().value_or(false) ? prompt::Asker::KeepingMember : prompt::Asker::Member;
-  const auto choices = head["choices"].whole_number(1, prompt::kChoicesMax).value_or(1);
+  const auto choices = head["choices"].count(1, prompt::kChoicesMax).value_or(1);
   const auto keep_alive = keep_alive_in(head);
   if (!keep_alive) { return keep_alive.error(); }
   if (const auto& problem = reader.problem()) { return ApiError{.message = problem->message}; }
@@ -156,7 +156,7 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   chat.is_background = head["background"].boolean().value_or(false);
   if (choices > 1) {
     prompt::AnswerForm form = chat.form ? *chat.form : prompt::AnswerForm();
-    form.choices = static_cast<std::uint32_t>(choices);
+    form.choices = choices;
     chat.form = std::make_shared<const prompt::AnswerForm>(std::move(form));
   }
   return NamedJob{std::move(model), as_proposal(chat)};

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kMessagesMax = 10'000;
 constexpr std::size_t kPartsMax = 1'000;
-constexpr std::uint64_t kAnswerTokensMax = std::numeric_limits<std::int32_t>::max();
+constexpr std::uint32_t kAnswerTokensMax = std::numeric_limits<std::int32_t>::max();
 constexpr std::uint64_t kTopLogprobsMax = 20;
 /// Limits all further fields for samplers and templates together, because every peer gets a copy.
 constexpr std::size_t kPassedOnBytesMax = 64U << 10U;
@@ -151,18 +151,16 @@ std::optional<prompt::Role> read_role(const Field& message) {
 }
 
 /// Returns nothing if there is no limit, which llama.cpp's clients write as -1.
-std::optional<std::uint64_t> read_limit(const Field& tokens) {
+std::optional<std::uint32_t> read_limit(const Field& tokens) {
   if (tokens.if_number().value_or(0) < 0) { return std::nullopt; }
-  return tokens.whole_number(1, kAnswerTokensMax);
+  return tokens.count(1, kAnswerTokensMax);
 }
 
 std::optional<std::uint32_t> read_max_tokens(const Field& body) {
   const auto older = read_limit(body["max_tokens"]);
   const auto newer = read_limit(body["max_completion_tokens"]);
   const auto llamas = read_limit(body["n_predict"]);
-  const auto tokens = newer ? newer : (older ? older : llamas);
-  if (!tokens) { return std::nullopt; }
-  return static_cast<std::uint32_t>(*tokens);
+  return newer ? newer : (older ? older : llamas);
 }
 
 std::optional<double> read_top_p(const Field& field) {
@@ -334,17 +332,11 @@ prompt::Sampling read_sampling(const Field& body) {
 RunOptions read_run_options(const Field& murmur) {
   refuse_unknown_options(murmur);
   RunOptions options;
-  if (const auto layers = murmur["layers"].whole_number(0, wire::kLayersMax)) {
-    options.layers = static_cast<std::uint32_t>(*layers);
-  }
-  if (const auto fan_out = murmur["fan_out"].whole_number(0, kFanOutMax)) {
-    options.fan_out = static_cast<std::uint32_t>(*fan_out);
-  }
+  options.layers = murmur["layers"].count(0, wire::kLayersMax);
+  options.fan_out = murmur["fan_out"].count(0, kFanOutMax);
   options.choice =
       read_named(murmur["choice"], moa::peer_choice_from, "must be uniform, capacity or distinct");
-  if (const auto samples = murmur["samples"].whole_number(1, moa::kSamplesMax)) {
-    options.samples = static_cast<std::uint32_t>(*samples);
-  }
+  options.samples = murmur["samples"].count(1, moa::kSamplesMax);
   options.aggregator =
       read_named(murmur["aggregator"], moa::aggregator_from, "must be own or strongest");
   options.kind =
@@ -377,8 +369,7 @@ prompt::AnswerFormPtr read_form(const Field& body) {
   }
   refuse_services(body);
   prompt::AnswerForm form;
-  form.choices =
-      static_cast<std::uint32_t>(body["n"].whole_number(1, prompt::kChoicesMax).value_or(1));
+  form.choices = body["n"].count(1, prompt::kChoicesMax).value_or(1);
   if (wants_tools(body)) {
     add_fields(body, Names{"tools", "tool_choice", "parallel_tool_calls"}, form.fields);
     form.offers_tools = offers_tools(body);

@@ -132,8 +132,7 @@ prompt::Truncated read_truncated(const Field& object) {
   const Field member = object[kTruncatedMember];
   if (!member.exists()) { return truncated; }
   for (const auto& [name, part] : kTruncatedParts) {
-    const auto count = member[name].whole_number(0, UINT32_MAX);
-    truncated.*part = static_cast<std::uint32_t>(count.value_or(0));
+    truncated.*part = member[name].count(0, UINT32_MAX).value_or(0);
   }
   return truncated;
 }

@@ -279,6 +279,11 @@ std::optional<std::uint64_t> Field::whole_number(std::uint64_t min, std::uint64_
   return std::nullopt;
 }
 
+std::optional<std::uint32_t> Field::count(std::uint32_t min, std::uint32_t max) const {
+  const std::optional<std::uint64_t> number = whole_number(min, max);
+  return number ? std::optional(static_cast<std::uint32_t>(*number)) : std::nullopt;
+}
+
 std::optional<std::uint32_t> Field::seed() const {
   if (!exists()) { return std::nullopt; }
   if (const auto* number = value_->if_int64()) { return static_cast<std::uint32_t>(*number); }

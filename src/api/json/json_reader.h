@@ -52,6 +52,8 @@ class Field {
   [[nodiscard]] std::optional<double> number(double min, double max) const;
   [[nodiscard]] std::optional<std::uint64_t> whole_number(std::uint64_t min,
                                                           std::uint64_t max) const;
+  /// Does the same for a number of 32 bits.
+  [[nodiscard]] std::optional<std::uint32_t> count(std::uint32_t min, std::uint32_t max) const;
   /// Accepts any 64-bit integer, signed or not, and returns its low 32 bits.
   [[nodiscard]] std::optional<std::uint32_t> seed() const;
   /// Returns a list's values; more than `count_max` are a problem.
