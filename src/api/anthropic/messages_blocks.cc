@@ -144,9 +144,7 @@ Result<std::string, ApiError> with_readable_blocks(std::string body) {
   for (std::size_t i = 0; i < given.size(); ++i) {
     messages.raw(rewriter.message(given[i], i == newest));
   }
-  if (const auto& problem = reader.problem()) {
-    return ApiError{.message = problem->message, .param = problem->path, .code = {}};
-  }
+  if (reader.problem()) { return to_bad_request(*reader.problem()); }
   if (!rewriter.has_changed()) { return body; }
   return MemberEdit().set("messages", messages.end_array().take()).apply(body);
 }

@@ -185,7 +185,6 @@ std::vector<Field> demanded_tools(const Field& request) {
 
 namespace {
 
-constexpr JsonReader::Limits kNumberedLimits{.depth = 64, .values = 200'000};
 constexpr std::uint64_t kNone = UINT64_MAX;
 constexpr std::uint64_t kNumberMax = 127;
 constexpr std::size_t kPiecesMax = 128;  // calls, and answers, per chunk
@@ -242,7 +241,7 @@ std::string ToolCallNumbers::corrected(const Field& choice) {
 
 std::string ToolCallNumbers::apply(std::string_view chunk) {
   if (chunk.find("\"tool_calls\"") == chunk.npos) { return std::string(chunk); }
-  JsonReader reader(chunk, kNumberedLimits);
+  JsonReader reader(chunk, kCallLimits);
   std::string choices;
   bool is_right = true;
   for (const Field& choice : reader.root()["choices"].items(kPiecesMax)) {

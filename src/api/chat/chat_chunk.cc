@@ -167,11 +167,6 @@ void write_trace(JsonWriter& out, const moa::RunTrace* trace) {
   if (trace != nullptr) { out.key("murmur").raw(trace_json(*trace)); }
 }
 
-std::string finished(JsonWriter& out) {
-  out.end_object();
-  return out.take();
-}
-
 void write_report(JsonWriter& out, const prompt::GenerationEnd& proposal) {
   const prompt::Timings& timings = proposal.timings;
   out.key("murmur").begin_object().key("report").begin_object();
@@ -208,7 +203,7 @@ std::string role_chunk(const CompletionHead& head) {
   JsonWriter out = begin_delta(head);
   out.member("role", "assistant").member("content", "");
   end_delta(out, std::nullopt);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string delta_chunk(const CompletionHead& head, const prompt::Delta& delta) {
@@ -217,7 +212,7 @@ std::string delta_chunk(const CompletionHead& head, const prompt::Delta& delta) 
   if (!delta.text.empty()) { out.member("content", delta.text); }
   end_delta(out, std::nullopt);
   write_prefill(out, delta.prefill);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::optional<std::string> engine_chunk(const CompletionHead& head, std::string_view event,
@@ -230,7 +225,7 @@ std::optional<std::string> engine_chunk(const CompletionHead& head, std::string_
   out.key("choices").begin_array().begin_object().member("index", index);
   write_same_members(out, choice, {"index"});
   out.end_object().end_array();
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::optional<std::string> chunk_of_completion(std::string_view completion) {
@@ -255,7 +250,7 @@ std::string trace_chunk(const CompletionHead& head, const moa::RunTrace& trace) 
   JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().end_array();
   write_trace(out, &trace);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string proposal_chunk(const CompletionHead& head, const moa::ProposalPiece& piece) {
@@ -265,7 +260,7 @@ std::string proposal_chunk(const CompletionHead& head, const moa::ProposalPiece&
   out.member("layer", piece.layer).member("seat", piece.seat);
   out.member("node", piece.node).member("text", piece.text);
   out.end_object().end_object();
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string progress_chunk(const CompletionHead& head, const moa::Progress& progress) {
@@ -278,7 +273,7 @@ std::string progress_chunk(const CompletionHead& head, const moa::Progress& prog
   if (progress.loading) { out.key("loading").raw("true"); }
   write_prefill(out, progress.prefill);
   out.end_object().end_object();
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string finish_chunk(const CompletionHead& head, prompt::FinishReason finish,
@@ -286,7 +281,7 @@ std::string finish_chunk(const CompletionHead& head, prompt::FinishReason finish
   JsonWriter out = begin_delta(head);
   end_delta(out, finish);
   write_trace(out, trace);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string report_chunk(const CompletionHead& head, const prompt::GenerationEnd& end) {
@@ -294,14 +289,14 @@ std::string report_chunk(const CompletionHead& head, const prompt::GenerationEnd
   end_delta(out, end.finish);
   write_usage(out, end.usage);
   write_report(out, end);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string usage_chunk(const CompletionHead& head, const prompt::Usage& usage) {
   JsonWriter out = begin_chunk(head);
   out.key("choices").begin_array().end_array();
   write_usage(out, usage);
-  return finished(out);
+  return out.end_object().take();
 }
 
 std::string completion_json(const CompletionHead& head, const Completion& completion,
@@ -316,7 +311,7 @@ std::string completion_json(const CompletionHead& head, const Completion& comple
   out.end_object().end_array();
   write_usage(out, completion.usage);
   write_trace(out, trace);
-  return finished(out);
+  return out.end_object().take();
 }
 
 }  // namespace murmur::openai

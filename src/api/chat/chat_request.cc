@@ -30,19 +30,19 @@ RequestHead read_head(const Field& body) {
           .include_usage = body["stream_options"]["include_usage"].boolean().value_or(false)};
 }
 
-ApiError to_api_error(const JsonProblem& problem) {
-  return {.message = problem.message, .param = problem.path, .code = {}};
-}
-
 /// Returns the error for a problem that the node finds on behalf of its engine, with the code that
 /// an engine's refusal has.
 ApiError to_engine_refusal(const JsonProblem& problem) {
-  ApiError error = to_api_error(problem);
+  ApiError error = to_bad_request(problem);
   error.code = to_string(FailureKind::BadRequest);
   return error;
 }
 
 }  // namespace
+
+ApiError to_bad_request(const JsonProblem& problem) {
+  return {.message = problem.message, .param = problem.path, .code = {}};
+}
 
 RequestBody::RequestBody(std::string_view json) : json_(json, kBodyLimits), bytes_(json.size()) {
   json_.refuse_nul();
@@ -56,7 +56,7 @@ Result<RequestHead, ApiError> RequestBody::head(ApiFormat api_format) {
   const Field root = json_.root();
   RequestHead head = read_head(root);
   head.generations = count_generations(root, api_format, bytes_);
-  if (json_.problem()) { return to_api_error(*json_.problem()); }
+  if (json_.problem()) { return to_bad_request(*json_.problem()); }
   check_bounds_once();
   if (api_format == ApiFormat::Chat) { (void)demanded_tools(root); }
   if (json_.problem()) { return to_engine_refusal(*json_.problem()); }
@@ -83,7 +83,7 @@ Result<ChatRequest, ApiError> RequestBody::chat(bool takes_pictures) {
                   .form = read_form(root)};
   request.murmur = read_run_options(root["murmur"]);
   request.wants_thoughts = asks_for_thoughts(root);
-  if (json_.problem()) { return to_api_error(*json_.problem()); }
+  if (json_.problem()) { return to_bad_request(*json_.problem()); }
   return request;
 }
 

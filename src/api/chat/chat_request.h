@@ -92,6 +92,9 @@ struct ChatRequest {
   bool wants_thoughts = false;
 };
 
+/// Returns the error for a problem in a body, with the path of its field as `param`.
+[[nodiscard]] ApiError to_bad_request(const JsonProblem& problem);
+
 /// The body of a request, parsed once for all that the node reads from it. Errors name the field's
 /// path, also as `param`.
 class RequestBody {

@@ -41,9 +41,7 @@ Result<std::string, ApiError> to_chat_body(ApiFormat api_format, std::string_vie
     translate_response(reader.root(), attachments, chat);
   }
   chat.end_object();
-  if (const auto& problem = reader.problem()) {
-    return ApiError{.message = problem->message, .param = problem->path, .code = {}};
-  }
+  if (reader.problem()) { return to_bad_request(*reader.problem()); }
   return chat.take();
 }
 

@@ -35,10 +35,6 @@ void write_sentence_value(JsonWriter& out, const SentenceValue& value) {
   }
 }
 
-std::string string_or_empty(const Field& field) {
-  return field.is_text() ? std::string(*field.text()) : std::string();
-}
-
 Sentence read_sentence_part(const Field& part, int depth);
 
 SentenceValue read_sentence_value(const Field& value, int depth) {
@@ -55,9 +51,9 @@ SentenceValue read_sentence_value(const Field& value, int depth) {
 }
 
 Sentence read_sentence_part(const Field& part, int depth) {
-  if (!part.is_object()) { return string_or_empty(part); }
-  Sentence plain = string_or_empty(part.child("text"));
-  const Wording* const wording = find_wording(string_or_empty(part.child("id")));
+  if (!part.is_object()) { return std::string(part.if_text().value_or("")); }
+  Sentence plain = std::string(part.child("text").if_text().value_or(""));
+  const Wording* const wording = find_wording(part.child("id").if_text().value_or(""));
   if (wording == nullptr || depth >= kSentenceDepthMax) { return plain; }
   CodedSentence coded{wording, {}};
   for (const std::string_view name : value_names(*wording)) {

@@ -576,9 +576,7 @@ Result<std::string, ApiError> to_embeddings_body(std::string_view body) {
   if (root["dimensions"].exists()) { out.key("dimensions").raw(root["dimensions"].json()); }
   if (root["truncate"].boolean().value_or(true)) { out.member("truncate", true); }
   out.end_object();
-  if (const auto& problem = reader.problem()) {
-    return ApiError{.message = problem->message, .param = problem->path, .code = {}};
-  }
+  if (reader.problem()) { return to_bad_request(*reader.problem()); }
   return out.take();
 }
 

@@ -25,12 +25,16 @@ struct ResponseTool {
   bool takes_text = false;  ///< its function then has one argument, `input`
 };
 
-/// Returns the tool's function name in a chat completion. A name in the namespace `functions`,
-/// which stands for none, stays as it is.
-[[nodiscard]] std::string function_of(std::string_view space, std::string_view name);
-
 constexpr std::size_t kOfferedMax = 1000;  // per list
 constexpr std::string_view kNoSpace = "functions";
+
+/// Returns the tool's function name in a chat completion. A name in the namespace `functions`,
+/// which stands for none, stays as it is.
+std::string function_of(std::string_view space, std::string_view name) {
+  std::string function(space == kNoSpace ? "" : space);
+  if (!function.empty() && !function.ends_with("__")) { function += "__"; }
+  return function.append(name);
+}
 
 class ToolList {
  public:
@@ -63,21 +67,14 @@ class ToolList {
 /// Returns each offered tool once: those in `tools`, and those that an item of `input` adds. Leaves
 /// out tools that only OpenAI's servers run.
 std::vector<ResponseTool> response_tools(const Field& request) {
-  constexpr std::size_t kInputItemsMax = 10'000;
   ToolList list;
   list.add(request["tools"]);
   const Field input = request["input"];
   if (!input.is_list()) { return list.take(); }
-  for (const Field& item : input.items(kInputItemsMax)) {
+  for (const Field& item : input.items(kEntriesMax)) {
     if (item["type"].text() == "additional_tools") { list.add(item["tools"]); }
   }
   return list.take();
-}
-
-std::string function_of(std::string_view space, std::string_view name) {
-  std::string function(space == kNoSpace ? "" : space);
-  if (!function.empty() && !function.ends_with("__")) { function += "__"; }
-  return function.append(name);
 }
 
 /// These convert a tool's free text into its function's arguments, and back. Other arguments come
@@ -276,8 +273,6 @@ namespace {
 
 // OpenAI's reference, "Streaming events" of responses.
 
-constexpr JsonReader::Limits kRequestLimits{.depth = 64, .values = 200'000};
-
 /// Members that a response repeats from its request, with their defaults.
 constexpr std::array kRepeated{std::pair{"instructions", "null"},
                                std::pair{"max_output_tokens", "null"},
@@ -304,7 +299,7 @@ std::string repeated_tools(const Field& tools) {
 }
 
 std::string repeated_members(std::string_view request) {
-  JsonReader reader(request, kRequestLimits);
+  JsonReader reader(request, kTranslationLimits);
   std::string members;
   for (const auto& [name, if_none] : kRepeated) {
     const Field field = reader.root()[name];
@@ -328,7 +323,7 @@ struct OwnTool {
 };
 
 std::vector<OwnTool> own_tools(std::string_view request) {
-  JsonReader reader(request, kRequestLimits);
+  JsonReader reader(request, kTranslationLimits);
   std::vector<OwnTool> own;
   for (ResponseTool& tool : response_tools(reader.root())) {
     if (tool.space.empty() && !tool.takes_text) { continue; }
@@ -344,7 +339,7 @@ class ResponsesWriter final : public AnswerWriter {
       : AnswerWriter(std::move(head), std::move(on_event)),
         repeated_(repeated_members(request)),
         own_tools_(own_tools(request)) {
-    limit_alternatives(JsonReader(request, kRequestLimits).root());
+    limit_alternatives(JsonReader(request, kTranslationLimits).root());
   }
 
   /// Clients take `response.in_progress` for the whole state, so it cannot follow an item.
