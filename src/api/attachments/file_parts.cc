@@ -79,6 +79,21 @@ FileOrError read_openai_file(const Field& fields, const std::string& param) {
   return bad_file_part(param, "must have file_data, or a file_id from POST /murmur/documents");
 }
 
+/// Returns the text of one of Anthropic's documents that consists of text only.
+std::optional<std::string> text_of_document(const Field& part) {
+  const Field source = part.child("source");
+  const std::string_view type = string_at(source, "type");
+  if (type != "text" && type != "content") { return std::nullopt; }
+  const Field content = source.child(type == "text" ? "data" : "content");
+  std::string text(content.if_text().value_or(""));
+  for (const Field& block : content.entries()) {
+    if (string_at(block, "type") != "text") { return std::nullopt; }
+    text.append(text.empty() ? "" : "\n\n").append(string_at(block, "text"));
+  }
+  if (trimmed(text).empty()) { return std::nullopt; }
+  return text;
+}
+
 FileOrError read_anthropic_document(const Field& block, const std::string& param) {
   const Field source = block.child("source");
   const std::string_view type = string_at(source, "type");
@@ -117,42 +132,19 @@ FileOrError read_picture_part(std::string_view data, const std::string& param) {
   return with_data({.name = "picture", .param = param, .is_picture_part = true}, data, param);
 }
 
-}  // namespace
-
+/// Returns the type that a part with a file has in this API; empty if the API has none.
 std::string_view file_part_type(ApiFormat api_format) {
   if (api_format == ApiFormat::Chat) { return "file"; }
   if (api_format == ApiFormat::Responses) { return "input_file"; }
   return api_format == ApiFormat::Messages ? "document" : "";
 }
 
-std::optional<std::string> text_of_document(const Field& part) {
-  const Field source = part.child("source");
-  const std::string_view type = string_at(source, "type");
-  if (type != "text" && type != "content") { return std::nullopt; }
-  const Field content = source.child(type == "text" ? "data" : "content");
-  std::string text(content.if_text().value_or(""));
-  for (const Field& block : content.entries()) {
-    if (string_at(block, "type") != "text") { return std::nullopt; }
-    text.append(text.empty() ? "" : "\n\n").append(string_at(block, "text"));
-  }
-  if (trimmed(text).empty()) { return std::nullopt; }
-  return text;
-}
-
+/// Reads a part of that type, whose path is `param`. Refuses a URL, and an id that no node gave.
 FileOrError read_file_part(ApiFormat api_format, const Field& part, const std::string& param) {
   if (api_format == ApiFormat::Messages) { return read_anthropic_document(part, param); }
   if (api_format == ApiFormat::Responses) { return read_openai_file(part, param); }
   return read_openai_file(part.child("file"), param + ".file");
 }
-
-ApiError document_not_found(const AttachedFile& file) {
-  return {.status = 404,
-          .message = say("document_not_found", printable(file.id)),
-          .param = file.param,
-          .code = "document_not_found"};
-}
-
-namespace {
 
 std::string_view conversation_member(ApiFormat api_format) {
   return api_format == ApiFormat::Responses ? "input" : "messages";
@@ -409,6 +401,13 @@ bool mentions_file_part(std::string_view body, const DetachOptions& options) {
 }
 
 }  // namespace
+
+ApiError document_not_found(const AttachedFile& file) {
+  return {.status = 404,
+          .message = say("document_not_found", printable(file.id)),
+          .param = file.param,
+          .code = "document_not_found"};
+}
 
 bool may_have_files(std::string_view body, const DetachOptions& options) {
   return body.size() > options.body_bytes_max || mentions_file_part(body, options);

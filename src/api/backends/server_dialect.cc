@@ -327,6 +327,7 @@ struct DialectRules {
   std::string_view reads;
   std::string_view reads_in_chats;
   std::string_view reads_in_texts;  ///< at /v1/completions
+  /// The server writes a single tool call if `parallel_tool_calls` is false.
   bool limits_calls;
 };
 
@@ -564,8 +565,6 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
   return edit.empty() || reader.problem() ? body : edit.apply(body);
 }
 
-bool limits_calls(ServerKind kind) { return rules_of(kind).limits_calls; }
-
 namespace {
 
 bool forbids_parallel_calls(std::string_view body) {
@@ -586,8 +585,8 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
   const ApiFormat format = request.api_format;
   auto body = in_dialect(std::move(request.body), format, dialect);
   if (!body) { return body.error(); }
-  wants_one_call_ =
-      format == ApiFormat::Chat && !limits_calls(dialect.kind) && forbids_parallel_calls(*body);
+  wants_one_call_ = format == ApiFormat::Chat && !rules_of(dialect.kind).limits_calls &&
+                    forbids_parallel_calls(*body);
   const bool is_completion = format == ApiFormat::Chat || format == ApiFormat::Text;
   if (dialect.kind == ServerKind::Ollama && is_completion) {
     body = to_ollama_body(*body, format);

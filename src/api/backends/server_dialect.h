@@ -76,9 +76,6 @@ struct ModelHabits {
 [[nodiscard]] std::string with_own_sampling(std::string body, const ModelHabits& habits,
                                             bool is_default, bool thinks);
 
-/// Returns whether the server writes a single tool call if `parallel_tool_calls` is false.
-[[nodiscard]] bool limits_calls(ServerKind kind);
-
 /// Adapts one request to an engine's server, and the server's answer to the request. Until adapt()
 /// has been called, it changes nothing.
 class ServerAdapter {

@@ -39,8 +39,10 @@ std::string to_bytes(const std::vector<float>& vector) {
   return bytes;
 }
 
-}  // namespace
+// In an answer of /v1/embeddings, a text's vector is a list of numbers, or base64 of little-endian
+// floats, as numpy and OpenAI's SDKs read it.
 
+/// Returns an empty vector if `embedding` is neither.
 std::vector<double> read_embedding(const Field& embedding) {
   if (embedding.is_text()) { return from_bytes(from_base64(*embedding.text()).value_or("")); }
   std::vector<double> values;
@@ -60,6 +62,7 @@ void write_embedding(JsonWriter& out, const std::vector<float>& embedding, bool 
   out.end_array();
 }
 
+/// Returns the vector of length 1 in the same direction.
 std::vector<float> normalized(const std::vector<double>& vector) {
   double squares = 0;
   for (const double value : vector) { squares += value * value; }
@@ -69,8 +72,6 @@ std::vector<float> normalized(const std::vector<double>& vector) {
   for (const double value : vector) { unit.push_back(static_cast<float>(value / length)); }
   return unit;
 }
-
-namespace {
 
 constexpr JsonReader::Limits kLimits{.depth = 16, .values = 4'000'000};
 constexpr std::size_t kItemsMax = 1'000'000;
@@ -112,9 +113,6 @@ Result<std::string, Failure> with_dimensions(std::string_view request, std::stri
 
 namespace {
 
-constexpr JsonReader::Limits kInputLimits{.depth = 16, .values = 4'000'000};
-constexpr std::size_t kInputsMax = 1'000'000;
-
 /// Returns the number that follows `label` in llama-server's message, or 0.
 std::size_t limit_in(std::string_view refusal, std::string_view label) {
   const std::size_t at = refusal.find(label);
@@ -125,7 +123,7 @@ std::size_t limit_in(std::string_view refusal, std::string_view label) {
 /// of tokens.
 std::vector<std::string> inputs_in(const Field& input) {
   if (!input.is_list()) { return {input.json()}; }
-  const std::vector<Field> items = input.items(kInputsMax);
+  const std::vector<Field> items = input.items(kItemsMax);
   const bool is_one = std::none_of(items.begin(), items.end(), [](const Field& item) {
     return item.is_text() || item.is_list();
   });
@@ -141,7 +139,7 @@ std::optional<LongEmbeddings> LongEmbeddings::after(std::string_view request,
                                                     std::string_view refusal) {
   LongEmbeddings work;
   work.batch_ = limit_in(refusal, "current batch size: ");
-  JsonReader reader(request, kInputLimits);
+  JsonReader reader(request, kLimits);
   const Field body = reader.root();
   work.truncates_ = body["truncate"].boolean().value_or(false);
   if (work.batch_ == 0 && work.truncates_) { work.batch_ = limit_in(refusal, "context size ("); }
@@ -161,9 +159,9 @@ std::string LongEmbeddings::tokens_wanted() const {
 
 std::optional<std::size_t> LongEmbeddings::take_tokens(std::string_view answer,
                                                        std::size_t context_tokens) {
-  JsonReader reader(answer, kInputLimits);
+  JsonReader reader(answer, kLimits);
   tokens_.clear();
-  for (const Field& token : reader.root()["tokens"].items(kInputsMax)) {
+  for (const Field& token : reader.root()["tokens"].items(kItemsMax)) {
     tokens_.push_back(token.json());
   }
   if (truncates_ && context_tokens > 1 && tokens_.size() >= context_tokens) {
@@ -192,9 +190,9 @@ std::string LongEmbeddings::vectors_wanted() const {
 }
 
 bool LongEmbeddings::take_vectors(std::string_view answer) {
-  JsonReader reader(answer, kInputLimits);
+  JsonReader reader(answer, kLimits);
   std::vector<double> sum;
-  for (const Field& part : reader.root()["data"].items(kInputsMax)) {
+  for (const Field& part : reader.root()["data"].items(kItemsMax)) {
     const std::vector<double> values = read_embedding(part["embedding"]);
     sum.resize(std::max(sum.size(), values.size()));
     for (std::size_t i = 0; i < values.size(); ++i) { sum[i] += values[i]; }

@@ -14,16 +14,6 @@
 
 namespace murmur::openai {
 
-// In an answer of /v1/embeddings, a text's vector is a list of numbers, or base64 of little-endian
-// floats, as numpy and OpenAI's SDKs read it.
-
-/// Returns an empty vector if `embedding` is neither.
-[[nodiscard]] std::vector<double> read_embedding(const Field& embedding);
-void write_embedding(JsonWriter& out, const std::vector<float>& embedding, bool is_base64);
-
-/// Returns the vector of length 1 in the same direction.
-[[nodiscard]] std::vector<float> normalized(const std::vector<double>& vector);
-
 /// Shortens the vectors in an answer of /v1/embeddings to the request's `dimensions`, which
 /// llama-server ignores: keeps the first numbers and normalizes them to length 1. Returns the
 /// answer unchanged if the request has no `dimensions`, and BadRequest if the model has fewer.

@@ -192,8 +192,9 @@ Result<std::string> record_of_file(boost::asio::io_context& context, const Attac
   return {boost::system::in_place_value, std::move(line) + "\n"};
 }
 
-}  // namespace
-
+/// Appends a JSON line {"file", "text"} for each file that has text, which a child process extracts
+/// as for documents. Names the other files on `notes`. Returns an entry for each file, but stops
+/// once `records` is too large for a batch.
 Result<std::vector<FolderEntry>> write_folder_records(const std::vector<AttachedFile>& files,
                                                       LargeFile& records, Output& notes) {
   boost::asio::io_context context;
@@ -215,8 +216,6 @@ Result<std::vector<FolderEntry>> write_folder_records(const std::vector<Attached
   }
   return entries;
 }
-
-namespace {
 
 using sheet::Format;
 

@@ -59,12 +59,6 @@ struct FolderEntry {
   std::string cause = {};  ///< why it has none
 };
 
-/// Appends a JSON line {"file", "text"} for each file that has text, which a child process extracts
-/// as for documents. Names the other files on `notes`. Returns an entry for each file, but stops
-/// once `records` is too large for a batch.
-[[nodiscard]] Result<std::vector<FolderEntry>> write_folder_records(
-    const std::vector<AttachedFile>& files, LargeFile& records, Output& notes);
-
 /// Counts the records without a good result, and keeps the first ones to show them.
 struct BatchFaults {
   static constexpr std::size_t kKeptMax = 10;
