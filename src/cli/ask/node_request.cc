@@ -29,12 +29,6 @@ namespace {
 
 using Response = Result<net::HttpResponse>;
 
-Result<std::string, AskFailure> conclude(const Response& response) {
-  if (!response) { return AskFailure{response.error().message, true}; }
-  if (response->status != 200) { return AskFailure{refusal_text(*response)}; }
-  return Result<std::string, AskFailure>(boost::system::in_place_value, response->body);
-}
-
 }  // namespace
 
 void pause(AskPlace place, Duration time) {
@@ -73,20 +67,20 @@ Result<net::HttpResponse> run_exchange(AskPlace place, net::HttpClient& client,
 
 Result<std::string, AskFailure> fetch_json(AskPlace place, net::HttpClient& client,
                                            net::HttpRequest request) {
-  return conclude(fetch(place, client, std::move(request)));
+  const Response response = fetch(place, client, std::move(request));
+  if (!response) { return AskFailure{response.error().message, true}; }
+  if (response->status != 200) { return AskFailure{refusal_text(*response)}; }
+  return Result<std::string, AskFailure>(boost::system::in_place_value, response->body);
 }
 
-net::HttpRequest owner_post(const std::string& target) {
-  return {.method = "POST", .target = target, .headers = {}, .body = "{}"};
+net::HttpRequest owner_post(const std::string& target, std::string body) {
+  return {.method = "POST", .target = target, .headers = {}, .body = std::move(body)};
 }
 
 net::HttpRequest owner_post(const std::string& target, std::string_view field,
                             std::string_view value) {
-  net::HttpRequest request = owner_post(target);
   openai::JsonWriter body;
-  body.begin_object().key(field).value(value).end_object();
-  request.body = body.take();
-  return request;
+  return owner_post(target, body.begin_object().member(field, value).end_object().take());
 }
 
 Result<std::string, int> fetch_for(const std::string& command, const NodeFlags& flags,

@@ -35,7 +35,7 @@ void pause(AskPlace place, Duration time);
 [[nodiscard]] Result<std::string, AskFailure> fetch_json(AskPlace place, net::HttpClient& client,
                                                          net::HttpRequest request);
 /// Returns a POST for an owner's operation. Its type is JSON, which the node requires.
-[[nodiscard]] net::HttpRequest owner_post(const std::string& target);
+[[nodiscard]] net::HttpRequest owner_post(const std::string& target, std::string body = "{}");
 /// The same with a body that has one field.
 [[nodiscard]] net::HttpRequest owner_post(const std::string& target, std::string_view field,
                                           std::string_view value);

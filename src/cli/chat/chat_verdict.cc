@@ -18,8 +18,7 @@ void ChatSession::judge(bool is_right) {
   if (!node) { return fail(node.error().message); }
   openai::JsonWriter body;
   body.begin_object().member("run", last_answer_->report->run).member("right", is_right);
-  net::HttpRequest request = owner_post("/murmur/verdicts");
-  request.body = body.end_object().take();
+  net::HttpRequest request = owner_post("/murmur/verdicts", body.end_object().take());
   net::HttpClient client = client_of(place_.context, *node, {.silence = std::chrono::seconds(10)});
   const auto response = fetch(place_, client, with_key(std::move(request), *node));
   if (!response) { return fail("no node answers: " + response.error().message); }

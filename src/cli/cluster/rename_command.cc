@@ -43,9 +43,7 @@ int rename_command(const CommandLine& line) {
   if (!reset) { wish.display_name = arguments->words.front(); }
   tell_whose_node("rename", flags);
 
-  net::HttpRequest request = owner_post("/murmur/rename");
-  request.body = to_json(wish);
-  const Result<std::string, int> json = fetch_for("rename", flags, std::move(request));
+  const auto json = fetch_for("rename", flags, owner_post("/murmur/rename", to_json(wish)));
   if (!json) { return json.error(); }
   const Result<http::Renaming> done = http::read_renaming(*json);
   if (!done) { return report("rename", done.error().message, kFailed); }

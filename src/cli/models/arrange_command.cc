@@ -120,9 +120,8 @@ int follow_arrangement(const ArrangeOptions& arrange, daemon::ArrangementsView v
 
 int cancel_arrangement(const ArrangeOptions& arrange) {
   tell_whose_node("arrange", arrange.node);
-  net::HttpRequest request = owner_post(arrange.target());
-  request.body = R"({"cancel":true})";
-  const auto json = fetch_for("arrange", arrange.node, std::move(request));
+  const auto json =
+      fetch_for("arrange", arrange.node, owner_post(arrange.target(), R"({"cancel":true})"));
   if (!json) { return json.error(); }
   Output(platform::kOutput)
       .write(arrange.json

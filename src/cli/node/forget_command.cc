@@ -37,11 +37,8 @@ int forget_command(const CommandLine& line) {
   }
   if (asks_node) {
     if (flags.url.empty() && !may_destroy("forget", flags)) { return kFailed; }
-    net::HttpRequest request = owner_post("/murmur/chats");
-    request.body = R"({"erase":true})";
-    if (const auto done = fetch_for("forget", flags, std::move(request)); !done) {
-      return done.error();
-    }
+    const auto done = fetch_for("forget", flags, owner_post("/murmur/chats", R"({"erase":true})"));
+    if (!done) { return done.error(); }
   }
   Output(platform::kOutput).write("the models of this device have forgotten all chats\n");
   return kDone;

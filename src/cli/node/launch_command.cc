@@ -65,8 +65,8 @@ Result<NodeHealth, int> widen_context(const NodeAddress& node) {
   if (health.context_tokens >= kAgentContext) { return health; }
   std::string why_not = "it is answering somebody now; try again later";
   if (health.jobs == 0) {
-    net::HttpRequest request = owner_post("/murmur/context");
-    request.body = R"({"tokens":)" + std::to_string(kAgentContext) + "}";
+    net::HttpRequest request =
+        owner_post("/murmur/context", R"({"tokens":)" + std::to_string(kAgentContext) + "}");
     net::HttpClient client =
         client_of(command.context, node, {.silence = std::chrono::minutes(15)});
     const auto widened = fetch_json(command.place(), client, with_key(std::move(request), node));
