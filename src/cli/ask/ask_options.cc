@@ -122,9 +122,7 @@ void add_question_flags(Options& options, Question& question) {
   options.add({"-M,--layers", "N", "Layers of proposals; 0: the node's own model alone"},
               layers_into(question));
   options.add({"-k,--fan-out", "N", "Other nodes asked in each layer"}, fan_out_into(question));
-  options.add({"--choose", "HOW",
-               "Which nodes to ask: uniform, capacity (fast ones more often) or distinct "
-               "(different models)"},
+  options.add({"--choose", "HOW", kChooseHelp},
               choice_into(question.choice, {"uniform", "capacity", "distinct"}));
   options.add({"--samples", "N", kSamplesHelp}, samples_into(question));
   options.add({"--aggregator", "WHO", kAggregatorHelp}, aggregator_into(question));

@@ -31,6 +31,9 @@ namespace murmur::cli {
 [[nodiscard]] Result<std::vector<std::string>> find_models(
     const std::filesystem::path& binary_folder);
 
+inline constexpr const char* kDataHelp =
+    "Data folder, which holds models/; default: ~/.local/share/murmur";
+
 /// Returns the folder that --data names, or the default one if it is empty. The error says that
 /// there is none.
 [[nodiscard]] Result<std::string> data_folder_or_default(const std::string& data_folder);

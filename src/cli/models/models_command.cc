@@ -309,9 +309,6 @@ std::string models_json(const models::Store& store) {
 
 namespace {
 
-constexpr const char* kDataHelp =
-    "Data folder, which holds models/; default: ~/.local/share/murmur";
-
 /// Returns the name of the model or unfinished pull in the folder; empty if there is none.
 std::string stored_name(const models::Store& store, const std::string& name) {
   if (const auto found = store.find(name)) { return found->name; }

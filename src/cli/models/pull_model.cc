@@ -120,9 +120,7 @@ Result<PullOptions, Stop> parse_pull(const CommandLine& line) {
        "[FLAGS] [NAME|OWNER/REPO[:QUANT]|URL|FOLDER[:QUANT]]", kPullExample});
   options.add({"--name", "NAME", "Name for the model on this device; default: the file's name"},
               text_into(pull.name));
-  options.add(
-      {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
-      text_into(pull.data_folder));
+  options.add({"--data", "FOLDER", kDataHelp}, text_into(pull.data_folder));
   options.add({"--retries", "N", "Retries after temporary errors; progress resets the count"},
               integer_into(pull.retries, 0, kRetriesMax));
   const Result<Arguments, Stop> arguments = options.parse(line);

@@ -218,9 +218,7 @@ Result<RunOptions, Stop> parse_run(const CommandLine& line, bool stdin_is_termin
        "Other devices are asked only with --plan or one of its options.\n"
        "Add --plan auto to have code check the model's arithmetic.",
        "[FLAGS] MODEL [PROMPT]... [-]", kRunExample});
-  options.add(
-      {"--data", "FOLDER", "Data folder, which holds models/; default: ~/.local/share/murmur"},
-      text_into(run.data_folder));
+  options.add({"--data", "FOLDER", kDataHelp}, text_into(run.data_folder));
   options.add({"--ctx", "TOKENS",
                "Least context length, for long texts; a new node has at least " +
                    std::to_string(daemon::NodeConfig().context_tokens)},

@@ -329,13 +329,7 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
 /// Collects the results of `parse` for each text.
 FlagValue parsed_into(std::vector<std::string>& into,
                       Result<std::string> (*parse)(std::string_view)) {
-  return {[&into, parse](const std::string& text) -> Result<void> {
-            Result<std::string> value = parse(text);
-            if (!value) { return value.error(); }
-            into.push_back(*std::move(value));
-            return {};
-          },
-          ""};
+  return parsed_flag(parse, [&into](const std::string& value) { into.push_back(value); });
 }
 
 void add_user_flags(Options& options, daemon::NodeConfig& config) {
@@ -379,9 +373,7 @@ void add_plan_flags(Options& options, daemon::NodeConfig& config, PlanWords& wor
               integer_into(config.plan.layers, 0, wire::kLayersMax));
   options.add({"-k,--fan-out", "N", "Other nodes asked in each layer"},
               integer_into(config.plan.fan_out, 0, openai::kFanOutMax));
-  options.add({"--choose", "HOW",
-               "Which nodes to ask: uniform, capacity (fast ones more often) or distinct "
-               "(different models)"},
+  options.add({"--choose", "HOW", kChooseHelp},
               choice_into(words.choice, {"uniform", "capacity", "distinct"}));
   options.add({"--samples", "N", kSamplesHelp},
               integer_into(config.plan.samples, 1, moa::kSamplesMax));

@@ -22,24 +22,16 @@ std::string expected(std::string_view what, const std::string& smallest,
 
 template <class Into>
 FlagValue real_setter(Into& into, double smallest, double largest, std::string default_text) {
-  return {[&into, smallest, largest](const std::string& text) -> Result<void> {
-            const Result<double> number = parse_real(text, smallest, largest);
-            if (!number) { return number.error(); }
-            into = *number;
-            return {};
-          },
-          std::move(default_text)};
+  const auto parse = [=](std::string_view text) { return parse_real(text, smallest, largest); };
+  const auto store = [&into](double number) { into = number; };
+  return parsed_flag(parse, store, std::move(default_text));
 }
 
 template <class Into>
 FlagValue seconds_setter(Into& into, double smallest, std::string default_text) {
-  return {[&into, smallest](const std::string& text) -> Result<void> {
-            const Result<double> seconds = parse_real(text, smallest, kSecondsMax);
-            if (!seconds) { return seconds.error(); }
-            into = from_seconds(*seconds);
-            return {};
-          },
-          std::move(default_text)};
+  const auto parse = [=](std::string_view text) { return parse_real(text, smallest, kSecondsMax); };
+  const auto store = [&into](double seconds) { into = from_seconds(seconds); };
+  return parsed_flag(parse, store, std::move(default_text));
 }
 
 }  // namespace
@@ -125,24 +117,13 @@ FlagValue seconds_into(std::optional<Duration>& into, double smallest) {
 }
 
 FlagValue size_into(std::optional<std::uint64_t>& into) {
-  return {[&into](const std::string& text) -> Result<void> {
-            const Result<std::uint64_t> bytes = parse_size(text);
-            if (!bytes) { return bytes.error(); }
-            into = *bytes;
-            return {};
-          },
-          ""};
+  return parsed_flag(parse_size, [&into](std::uint64_t bytes) { into = bytes; });
 }
 
 FlagValue integer_flag(std::function<void(std::uint64_t)> store, std::uint64_t smallest,
                        std::uint64_t largest, std::string default_text) {
-  return {[store = std::move(store), smallest, largest](const std::string& text) -> Result<void> {
-            const Result<std::uint64_t> number = parse_integer(text, smallest, largest);
-            if (!number) { return number.error(); }
-            store(*number);
-            return {};
-          },
-          std::move(default_text)};
+  const auto parse = [=](std::string_view text) { return parse_integer(text, smallest, largest); };
+  return parsed_flag(parse, std::move(store), std::move(default_text));
 }
 
 FlagValue mebibytes_into(std::size_t& into, std::uint64_t smallest, std::uint64_t largest) {

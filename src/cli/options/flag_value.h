@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -34,6 +35,18 @@ struct FlagValue {
 
 /// Writes a number with no more digits than necessary: "0.5", "20".
 [[nodiscard]] std::string short_text(double number);
+
+/// Calls `store` with the value that `parse` makes of each text, or returns the error of `parse`.
+template <class Parse, class Store>
+[[nodiscard]] FlagValue parsed_flag(Parse parse, Store store, std::string default_text = "") {
+  return {[parse, store](const std::string& text) -> Result<void> {
+            const auto value = parse(text);
+            if (!value) { return value.error(); }
+            store(*value);
+            return {};
+          },
+          std::move(default_text)};
+}
 
 /// Calls `store` with each value that is within the bounds.
 [[nodiscard]] FlagValue integer_flag(std::function<void(std::uint64_t)> store,
@@ -80,7 +93,9 @@ template <class T>
 /// Returns what each plan does, for help: "auto: ...; moa: ...; select: ...".
 [[nodiscard]] std::string plan_summaries();
 
-// The help of two flags that a node and its clients both have.
+// The help of flags that a node and its clients both have.
+inline constexpr const char* kChooseHelp =
+    "Which nodes to ask: uniform, capacity (fast ones more often) or distinct (different models)";
 inline constexpr const char* kSamplesHelp =
     "Texts that the best model writes for self-moa and self-moa-seq";
 inline constexpr const char* kAggregatorHelp =
