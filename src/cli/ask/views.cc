@@ -1,7 +1,6 @@
 #include "cli/ask/views.h"
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -166,17 +165,10 @@ std::string milliseconds_text(double milliseconds) {
   return milliseconds <= 0 ? "-" : seconds_text(from_seconds(milliseconds / 1e3));
 }
 
-/// A column, and the screen width that it needs.
-struct ReportColumn {
-  Table::Column column;
-  std::size_t from_columns;
-  std::string (*cell)(const openai::GenerationReport& generation);
-};
-
-const std::array<ReportColumn, 10>& all_columns() {
+std::vector<ColumnOf<openai::GenerationReport>> all_columns() {
   using enum Table::Align;
   using Report = openai::GenerationReport;
-  static const std::array<ReportColumn, 10> kColumns{{
+  return {
       {{"node", Left}, 0, [](const Report& it) { return it.node; }},
       {{"model", Left}, 0, [](const Report& it) { return it.model; }},
       {{"layer", Right},
@@ -201,8 +193,7 @@ const std::array<ReportColumn, 10>& all_columns() {
        [](const Report& it) {
          return it.accuracy > 0 ? decimal(100 * it.accuracy, 0) + "%" : "-";
        }},
-  }};
-  return kColumns;
+  };
 }
 
 std::string omitted_line(const openai::RunReport& report) {
@@ -233,21 +224,12 @@ std::string report_table(const Answer& answer, std::size_t columns) {
       generations, [](const openai::GenerationReport& proposal) { return proposal.accuracy > 0; });
   const auto& aggregations = answer.report->aggregations;
   generations.insert(generations.end(), aggregations.begin(), aggregations.end());
-  std::vector<const ReportColumn*> shown;
-  std::vector<Table::Column> headings;
-  for (const ReportColumn& column : all_columns()) {
-    const bool is_empty = std::string_view(column.column.heading) == "skill" && !were_chosen;
-    if (columns < column.from_columns || is_empty) { continue; }
-    shown.push_back(&column);
-    headings.push_back(column.column);
+  auto shown = all_columns();
+  if (!were_chosen) {
+    std::erase_if(shown, [](const auto& it) { return it.column.heading == "skill"; });
   }
-  Table table(headings);
-  for (const openai::GenerationReport& generation : generations) {
-    std::vector<std::string> cells;
-    for (const ReportColumn* column : shown) { cells.push_back(column->cell(generation)); }
-    table.add(cells);
-  }
-  return table.render(columns) + omitted_line(*answer.report) + mishaps(generations);
+  return table_of(generations, shown, columns).render(columns) + omitted_line(*answer.report) +
+         mishaps(generations);
 }
 
 std::string trace_text(const Answer& answer, std::size_t columns) {

@@ -107,12 +107,7 @@ std::string share_cell(const PeerView& peer) {
   return peer.answers == 0 ? "-" : decimal(100 * peer.answer_share, 0) + "%";
 }
 
-/// A column, and the screen width that it needs.
-struct PeersColumn {
-  Table::Column column;
-  std::size_t from_columns;
-  std::string (*cell)(const PeerView& peer);
-};
+using PeersColumn = ColumnOf<PeerView>;
 using PeersColumns = std::vector<PeersColumn>;
 
 /// On a narrower screen, the devices have a table of their own.
@@ -219,18 +214,9 @@ std::vector<std::string> lines_of(const Table& table, const PeersLook& look) {
   return lines;
 }
 
-std::vector<std::string> table_lines(const std::vector<PeerView>& members, PeersColumns shown,
-                                     const PeersLook& look) {
-  std::erase_if(shown, [&](const PeersColumn& it) { return look.columns < it.from_columns; });
-  std::vector<Table::Column> columns;
-  for (const PeersColumn& each : shown) { columns.push_back(each.column); }
-  Table table(columns);
-  for (const PeerView& peer : members) {
-    std::vector<std::string> cells;
-    for (const PeersColumn& each : shown) { cells.push_back(each.cell(peer)); }
-    table.add(cells);
-  }
-  std::vector<std::string> lines = lines_of(table, look);
+std::vector<std::string> table_lines(const std::vector<PeerView>& members,
+                                     const PeersColumns& shown, const PeersLook& look) {
+  std::vector<std::string> lines = lines_of(table_of(members, shown, look.columns), look);
   for (std::size_t i = 0; look.colours && i < members.size(); ++i) {
     lines[i + 1] = row_with_colours(lines[i + 1], members[i]);
   }

@@ -71,4 +71,28 @@ class Table {
   std::vector<std::vector<std::string>> rows_;  // headings first
 };
 
+/// A column with a cell for each `Row`, and the screen width that it needs.
+template <class Row>
+struct ColumnOf {
+  Table::Column column;
+  std::size_t from_columns;
+  std::string (*cell)(const Row& row);
+};
+
+/// Returns a table of the rows, without the columns that need a screen of more than `width`.
+template <class Row>
+[[nodiscard]] Table table_of(const std::vector<Row>& rows, std::vector<ColumnOf<Row>> shown,
+                             std::size_t width) {
+  std::erase_if(shown, [&](const ColumnOf<Row>& it) { return width < it.from_columns; });
+  std::vector<Table::Column> columns;
+  for (const ColumnOf<Row>& it : shown) { columns.push_back(it.column); }
+  Table table(columns);
+  for (const Row& row : rows) {
+    std::vector<std::string> cells;
+    for (const ColumnOf<Row>& it : shown) { cells.push_back(it.cell(row)); }
+    table.add(cells);
+  }
+  return table;
+}
+
 }  // namespace murmur::cli
