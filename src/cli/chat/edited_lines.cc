@@ -66,49 +66,36 @@ constexpr std::size_t kHistoryFileBytesMax = 4 * LineHistory::kBytesMax;
 
 }  // namespace
 
-struct EditedLines::Editor {
-  Editor(boost::asio::io_context& its_context, const Interrupt& its_interrupt)
-      : context(its_context),
-        interrupt(its_interrupt),
-        input(context, interrupt),
-        lines(platform::LineEditor::open(context, LineHistory::kEntriesMax,
-                                         [this] { return next_key(); })) {}
-
-  std::optional<char32_t> next_key() {
-    for (;;) {
-      if (const std::optional<char32_t> character = typed.next()) { return character; }
-      std::string bytes;
-      if (input.read(bytes) != StandardInput::Got::Bytes) {
-        typed = {};
-        return std::nullopt;
-      }
-      typed.add(bytes);
-    }
-  }
-
-  boost::asio::io_context& context;
-  const Interrupt& interrupt;
-  StandardInput input;
-  TypedText typed;
-  std::unique_ptr<platform::LineEditor> lines;  // null: the terminal does not support it
-};
-
 Result<std::unique_ptr<EditedLines>> EditedLines::open(boost::asio::io_context& context,
                                                        const Interrupt& interrupt, Output& output,
                                                        std::string history_file) {
-  auto editor = std::make_unique<Editor>(context, interrupt);
-  if (!editor->lines) { return Error{"lines cannot be edited on this terminal"}; }
-  return std::unique_ptr<EditedLines>(
-      new EditedLines(std::move(editor), output, std::move(history_file)));
+  std::unique_ptr<EditedLines> lines(
+      new EditedLines(context, interrupt, output, std::move(history_file)));
+  if (!lines->editor_) { return Error{"lines cannot be edited on this terminal"}; }
+  lines->load_history();
+  return lines;
 }
 
-EditedLines::EditedLines(std::unique_ptr<Editor> editor, Output& output, std::string history_file)
-    : editor_(std::move(editor)),
+EditedLines::EditedLines(boost::asio::io_context& context, const Interrupt& interrupt,
+                         Output& output, std::string history_file)
+    : context_(context),
+      interrupt_(interrupt),
+      editor_(platform::LineEditor::open(context, LineHistory::kEntriesMax,
+                                         [this] { return next_key(); })),
       output_(output),
-      history_file_(std::move(history_file)) {
-  load_history();
+      history_file_(std::move(history_file)) {}
+
+std::optional<char32_t> EditedLines::next_key() {
+  for (;;) {
+    if (const std::optional<char32_t> character = typed_.next()) { return character; }
+    std::string bytes;
+    if (input_.read(bytes) != StandardInput::Got::Bytes) {
+      typed_ = {};
+      return std::nullopt;
+    }
+    typed_.add(bytes);
+  }
 }
-EditedLines::~EditedLines() = default;
 
 void EditedLines::load_history() {
   if (history_file_.empty() || !std::filesystem::exists(history_file_)) { return; }
@@ -119,21 +106,21 @@ void EditedLines::load_history() {
     return;
   }
   history_ = LineHistory(*text);
-  for (const std::string& entry : history_.entries()) { editor_->lines->remember(entry); }
+  for (const std::string& entry : history_.entries()) { editor_->remember(entry); }
 }
 
 TypedLine EditedLines::next(bool goes_on) {
   using enum TypedLine::Kind;
-  auto [text, is_whole] = editor_->lines->edit(goes_on ? "… " : "> ");
+  auto [text, is_whole] = editor_->edit(goes_on ? "… " : "> ");
   if (is_whole) { return {Text, std::move(text)}; }
   output_.write("\n");
-  editor_->context.poll();
-  return editor_->interrupt.raised() ? TypedLine{Interrupt, std::move(text)} : TypedLine{End, {}};
+  context_.poll();
+  return interrupt_.raised() ? TypedLine{Interrupt, std::move(text)} : TypedLine{End, {}};
 }
 
 void EditedLines::remember(std::string_view input) {
   if (!history_.add(input)) { return; }
-  editor_->lines->remember(history_.entries().back());
+  editor_->remember(history_.entries().back());
   if (history_file_.empty()) { return; }
   const std::string folder = std::filesystem::path(history_file_).parent_path().string();
   Result<void> kept = make_private_folders(folder)

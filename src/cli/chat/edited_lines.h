@@ -12,6 +12,7 @@
 #include "cli/chat/line_source.h"
 #include "cli/terminal/command_context.h"
 #include "cli/terminal/output.h"
+#include "platform/terminal.h"
 
 namespace murmur::cli {
 
@@ -37,38 +38,6 @@ class LineHistory {
   std::size_t bytes_ = 0;
 };
 
-/// Lines that a user edits on a terminal  (platform::LineEditor), with a
-/// history. Several pasted lines count as one. The context runs while the user types.
-class EditedLines final : public LineSource {
- public:
-  /// All arguments must outlive this object. `history_file` is read now and written with each new
-  /// entry; empty: no history is stored. Fails if the terminal does not support this.
-  [[nodiscard]] static Result<std::unique_ptr<EditedLines>> open(boost::asio::io_context& context,
-                                                                 const Interrupt& interrupt,
-                                                                 Output& output,
-                                                                 std::string history_file);
-  ~EditedLines() override;
-  EditedLines(const EditedLines&) = delete;
-  EditedLines& operator=(const EditedLines&) = delete;
-
-  [[nodiscard]] TypedLine next(bool goes_on) override;
-  /// Adds an entry for the arrow keys.
-  void remember(std::string_view input);
-  /// Returns, only once, what is wrong with the history's file; empty if nothing is.
-  [[nodiscard]] std::string take_history_problem();
-
- private:
-  struct Editor;
-  EditedLines(std::unique_ptr<Editor> editor, Output& output, std::string history_file);
-  void load_history();
-
-  std::unique_ptr<Editor> editor_;
-  Output& output_;
-  std::string history_file_;  // empty: there is none, or it is unusable
-  std::string history_problem_;
-  LineHistory history_;
-};
-
 using platform::kPastedLineFeed;
 
 /// Decodes the bytes of a terminal in bracketed paste mode (xterm's mode 2004) into characters. Of
@@ -86,6 +55,42 @@ class TypedText {
 
   std::string bytes_;
   bool pasting_ = false;
+};
+
+/// Lines that a user edits on a terminal  (platform::LineEditor), with a
+/// history. Several pasted lines count as one. The context runs while the user types.
+class EditedLines final : public LineSource {
+ public:
+  /// All arguments must outlive this object. `history_file` is read now and written with each new
+  /// entry; empty: no history is stored. Fails if the terminal does not support this.
+  [[nodiscard]] static Result<std::unique_ptr<EditedLines>> open(boost::asio::io_context& context,
+                                                                 const Interrupt& interrupt,
+                                                                 Output& output,
+                                                                 std::string history_file);
+  EditedLines(const EditedLines&) = delete;
+  EditedLines& operator=(const EditedLines&) = delete;
+
+  [[nodiscard]] TypedLine next(bool goes_on) override;
+  /// Adds an entry for the arrow keys.
+  void remember(std::string_view input);
+  /// Returns, only once, what is wrong with the history's file; empty if nothing is.
+  [[nodiscard]] std::string take_history_problem();
+
+ private:
+  EditedLines(boost::asio::io_context& context, const Interrupt& interrupt, Output& output,
+              std::string history_file);
+  std::optional<char32_t> next_key();
+  void load_history();
+
+  boost::asio::io_context& context_;
+  const Interrupt& interrupt_;
+  StandardInput input_{context_, interrupt_};
+  TypedText typed_;
+  std::unique_ptr<platform::LineEditor> editor_;  // null: the terminal does not support it
+  Output& output_;
+  std::string history_file_;  // empty: there is none, or it is unusable
+  std::string history_problem_;
+  LineHistory history_;
 };
 
 /// Returns the folder for data that commands can do without: $XDG_STATE_HOME/murmur, or

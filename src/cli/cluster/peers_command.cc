@@ -521,34 +521,28 @@ class PeersView {
   std::string silence_;
 };
 
-/// The node to query, and the view for its answers.
-struct PeersLooker {
-  const NodeAddress& node;
-  net::HttpClient& client;
-  PeersView& view;
-};
-
-Result<void, AskFailure> look(AskPlace place, PeersLooker& looker) {
+Result<void, AskFailure> look(AskPlace place, const NodeAddress& node, net::HttpClient& client,
+                              PeersView& view) {
   const Result<std::string, AskFailure> json =
-      fetch_json(place, looker.client, with_key({.target = "/murmur/peers"}, looker.node));
+      fetch_json(place, client, with_key({.target = "/murmur/peers"}, node));
   if (!json) { return json.error(); }
   const Result<http::ClusterView> cluster = http::read_cluster(*json);
   if (!cluster) { return AskFailure{cluster.error().message}; }
-  looker.view.show(*cluster, *json);
+  view.show(*cluster, *json);
   return {};
 }
 
 /// Refreshes until the user stops it. A node that is gone may come back.
-void watch(AskPlace place, PeersLooker& looker) {
+void watch(AskPlace place, const NodeAddress& node, net::HttpClient& client, PeersView& view) {
   Clock::time_point answered_at = Clock::now();
   for (;;) {
     pause(place, kWatchPeriod);
     if (place.interrupt.raised() || place.output.closed()) { return; }
-    const Result<void, AskFailure> looked = look(place, looker);
+    const Result<void, AskFailure> looked = look(place, node, client, view);
     if (looked) {
       answered_at = Clock::now();
     } else if (!place.interrupt.raised()) {
-      looker.view.show_silence(looked.error().message, Clock::now() - answered_at);
+      view.show_silence(looked.error().message, Clock::now() - answered_at);
     }
   }
 }
@@ -564,9 +558,8 @@ int peers_command(const CommandLine& line) {
   CommandContext here;
   PeersView view(here.output, *options);
   net::HttpClient client = client_of(here.context, *node);
-  PeersLooker looker{*node, client, view};
-  const Result<void, AskFailure> first = look(here.place(), looker);
-  if (first && options->watch) { watch(here.place(), looker); }
+  const Result<void, AskFailure> first = look(here.place(), *node, client, view);
+  if (first && options->watch) { watch(here.place(), *node, client, view); }
   if (here.interrupt.raised()) { return killed_by(here.interrupt.signal()); }
   if (here.output.closed()) { return here.output.exit_code_of_closed(); }
   return first ? kDone : report("peers", first.error());

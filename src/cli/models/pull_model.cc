@@ -12,6 +12,7 @@
 #include "cli/models/models_command.h"
 #include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
+#include "cli/terminal/output.h"
 #include "cli/terminal/units.h"
 #include "daemon/device/model_list.h"
 #include "daemon/settings/node_config.h"
@@ -84,15 +85,6 @@ std::string pull_line(const PullProgress& progress, std::optional<double> bytes_
     text += ", file " + std::to_string(progress.file) + " of " + std::to_string(progress.files);
   }
   return text;
-}
-
-void PullProgressView::tick(const PullProgress& progress) {
-  const Clock::time_point now = Clock::now();
-  if (now - drawn_ < kTickPeriod) { return; }
-  drawn_ = now;
-  const Duration elapsed = now - began_;
-  speed_.add(elapsed, progress.received);
-  line_.show(pull_line(progress, speed_.per_s(), elapsed));
 }
 
 namespace {
@@ -222,7 +214,10 @@ Result<models::Pulled, int> pull_model(const PullOptions& options, const std::st
   if (!hub) { return report(options.command, hub.error().message, kUsage); }
 
   CommandContext command;
-  PullProgressView view(command.errors);
+  ProgressLine view(command.errors);
+  SpeedMeter speed;
+  const auto began = std::chrono::steady_clock::now();
+  Duration next_drawing{0};
   models::PullProgress progress;
   bool is_called_off = false;
   std::string warning;
@@ -232,7 +227,12 @@ Result<models::Pulled, int> pull_model(const PullOptions& options, const std::st
       if (!warning.empty()) { view.say(warning); }
     }
     progress = now;
-    view.tick(now);
+    const Duration elapsed = std::chrono::steady_clock::now() - began;
+    if (elapsed >= next_drawing) {
+      next_drawing = elapsed + kTickPeriod;
+      speed.add(elapsed, now.received);
+      view.show(pull_line(now, speed.per_s(), elapsed));
+    }
     is_called_off = options.watch && !options.watch(now);
     command.context.poll();  // notices Ctrl-C
     return !is_called_off && !command.interrupt.raised();

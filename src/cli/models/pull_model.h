@@ -10,7 +10,6 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "cli/terminal/output.h"
 #include "models/pull.h"
 
 namespace murmur::cli {
@@ -49,27 +48,5 @@ class SpeedMeter {
 /// Returns "[#####-----] 43%, 412.0 MB of 986.1 MB, 10.2 MB/s, 56.0 s left, file 1 of 2".
 [[nodiscard]] std::string pull_line(const models::PullProgress& progress,
                                     std::optional<double> bytes_per_s, Duration elapsed);
-
-/// Shows the progress of a pull.
-class PullProgressView {
- public:
-  /// `output` must outlive this object.
-  explicit PullProgressView(Output& output) : line_(output) {}
-
-  /// Call it at least once a second; it redraws the bar at most every kTickPeriod.
-  void tick(const models::PullProgress& progress);
-  /// Prints a line that stays.
-  void say(const std::string& line) { line_.say(line); }
-  /// Leaves the terminal at the start of a line, until the next tick.
-  void end() { line_.end(); }
-
- private:
-  using Clock = std::chrono::steady_clock;
-
-  ProgressLine line_;
-  SpeedMeter speed_;
-  Clock::time_point began_ = Clock::now();
-  Clock::time_point drawn_;
-};
 
 }  // namespace murmur::cli

@@ -46,53 +46,36 @@ using Clock = std::chrono::steady_clock;
 /// to load. A node that is started here reports its own failure.
 constexpr Duration kOtherNodeMax = std::chrono::minutes(5);
 
-/// A node in a session of its own, so that signals of this terminal do not reach it.
-class BackgroundNode {
- public:
-  BackgroundNode(std::string model_path, std::string log_path)
-      : model_path_(std::move(model_path)),
-        log_path_(std::move(log_path)) {}
+/// Starts a node in a session of its own, so that signals of this terminal do not reach it.
+Result<platform::Child> start_in_background(const std::string& model_path, const std::string& port,
+                                            std::optional<std::uint32_t> context_tokens,
+                                            const std::string& log_path) {
+  const std::string idle = std::to_string(kBackgroundIdle / std::chrono::seconds(1));
+  std::vector<std::string> words{"serve", "--model",          model_path, "--port",
+                                 port,    "--stop-when-idle", idle};
+  if (context_tokens) { words.insert(words.end(), {"--ctx", std::to_string(*context_tokens)}); }
+  platform::remove_file(log_path);  // an earlier node may still write to it
+  const auto log = platform::File::open(log_path, platform::File::kWrite | platform::File::kCreate);
+  if (!log) { return Error{std::generic_category().message(errno)}; }
+  return platform::Child::start({.program = platform::own_program().string(),
+                                 .arguments = std::move(words),
+                                 .niceness = 0,
+                                 .starts_at_once = true,
+                                 .output = log.descriptor(),
+                                 .errors = log.descriptor(),
+                                 .outlives_us = true});
+}
 
-  Result<void> start(const std::string& port, std::optional<std::uint32_t> context_tokens) {
-    const std::string idle = std::to_string(kBackgroundIdle / std::chrono::seconds(1));
-    std::vector<std::string> words{"serve", "--model",          model_path_, "--port",
-                                   port,    "--stop-when-idle", idle};
-    if (context_tokens) { words.insert(words.end(), {"--ctx", std::to_string(*context_tokens)}); }
-    platform::remove_file(log_path_);  // an earlier node may still write to it
-    const auto log =
-        platform::File::open(log_path_, platform::File::kWrite | platform::File::kCreate);
-    if (!log) { return Error{"cannot start a node: " + std::generic_category().message(errno)}; }
-    const auto started = platform::Child::start({.program = platform::own_program().string(),
-                                                 .arguments = std::move(words),
-                                                 .niceness = 0,
-                                                 .starts_at_once = true,
-                                                 .output = log.descriptor(),
-                                                 .errors = log.descriptor(),
-                                                 .outlives_us = true});
-    if (!started) { return Error{"cannot start a node: " + started.error().message}; }
-    node_ = *started;
-    return {};
+std::string last_words_in(const std::string& log_path) {
+  constexpr std::size_t kLogBytesMax = 16U << 20U;
+  const Result<std::string> log = read_file(log_path, kLogBytesMax);
+  const std::string_view text = log ? trimmed(*log) : std::string_view();
+  std::string line(text.substr(text.rfind('\n') + 1));
+  if (constexpr std::string_view kPrefix = "murmur: "; line.starts_with(kPrefix)) {
+    line.erase(0, kPrefix.size());
   }
-
-  /// Returns whether it ended before it was ready.
-  [[nodiscard]] bool has_ended() const { return node_.has_ended(); }
-  void terminate() const { node_.terminate(); }
-  [[nodiscard]] std::string last_words() const {
-    constexpr std::size_t kLogBytesMax = 16U << 20U;
-    const Result<std::string> log = read_file(log_path_, kLogBytesMax);
-    const std::string_view text = log ? trimmed(*log) : std::string_view();
-    std::string line(text.substr(text.rfind('\n') + 1));
-    if (constexpr std::string_view kPrefix = "murmur: "; line.starts_with(kPrefix)) {
-      line.erase(0, kPrefix.size());
-    }
-    return line.empty() ? "it ended at once" : line;
-  }
-
- private:
-  std::string model_path_;
-  std::string log_path_;
-  platform::Child node_;
-};
+  return line.empty() ? "it ended at once" : line;
+}
 
 /// Returns a running node with this source and at least this context. Ignores nodes with HTTPS,
 /// because it is unknown which authority signed their certificates.
@@ -147,7 +130,7 @@ Result<std::string> node_with(const std::string& model_path,
   // Of several commands that start at once, the one with this lock starts the node for all.
   std::optional<FileLock> turn;
   std::vector<std::string> ports_to_try{"0", "8411"};  // the last one is tried first
-  std::optional<BackgroundNode> started;
+  std::optional<platform::Child> started;
   Output errors(platform::kErrors);
   ProgressLine progress(errors);
   for (const Clock::time_point began = Clock::now();; pause(place, kTickPeriod)) {
@@ -173,13 +156,13 @@ Result<std::string> node_with(const std::string& model_path,
       return Result<std::string>(boost::system::in_place_value, node->url);
     }
     if (started ? started->has_ended() : !node && turn) {
+      const std::string log_path = *folder + "/" + name + ".log";
       if (ports_to_try.empty()) {
-        return Error{"could not start a node with " + name + ": " + started->last_words()};
+        return Error{"could not start a node with " + name + ": " + last_words_in(log_path)};
       }
-      started.emplace(source, *folder + "/" + name + ".log");
-      if (const auto done = started->start(ports_to_try.back(), context_tokens); !done) {
-        return done.error();
-      }
+      const auto child = start_in_background(source, ports_to_try.back(), context_tokens, log_path);
+      if (!child) { return Error{"cannot start a node: " + child.error().message}; }
+      started = *child;
       ports_to_try.pop_back();
     }
     const bool is_another = node && !started;
