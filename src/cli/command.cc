@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "cli/options/options.h"
+#include "cli/terminal/layout.h"
 #include "daemon/settings/data_folder.h"
 #include "models/catalogue.h"
 #include "platform/desktop.h"
@@ -62,21 +63,17 @@ int version_command(const CommandLine& line, const BuildInfo& build) {
   return kDone;
 }
 
-std::string help_line(const Command& command) {
-  constexpr std::size_t kNameColumns = 10;
-  std::string name(command.name);
-  name.resize(kNameColumns, ' ');
-  return "  " + name + std::string(command.summary) + "\n";
-}
-
 std::string help(std::span<const Command> commands) {
+  constexpr std::size_t kNameColumns = 10;
   std::string text =
       "Murmur: small language models on your own devices answer prompts together.\n"
       "\n"
       "Usage: murmur COMMAND [FLAGS]\n"
       "\n";
   for (const Command& command : commands) {
-    if (!command.summary.empty()) { text += help_line(command); }
+    if (command.summary.empty()) { continue; }
+    const std::string name = pad_right(std::string(command.name), kNameColumns);
+    text += "  " + name + std::string(command.summary) + "\n";
   }
   return text +
          "  engine    Run the bundled llama.cpp server, with its own flags\n"

@@ -9,6 +9,7 @@
 
 #include "api/json/json_reader.h"
 #include "base/text.h"
+#include "cli/ask/answer_reader.h"
 #include "cli/ask/attached_file.h"
 #include "cli/ask/node_request.h"
 #include "cli/ask/upload.h"
@@ -197,8 +198,7 @@ class LibraryUpdate {
       const auto response = fetch(here_.place(), client_, with_key(std::move(request), node_));
       if (!response) { return AskFailure{response.error().message, true}; }
       if (response->status != 200) { refusal = refusal_text(*response); }
-      const std::string code = text_at(
-          object_at(parse_object(response->body).value_or(boost::json::object()), "error"), "code");
+      const std::string code = error_member(response->body, "code");
       if (response->status != 200 && !code.starts_with("document_") && code != "invalid_value") {
         return AskFailure{refusal};
       }

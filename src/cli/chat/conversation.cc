@@ -16,6 +16,7 @@
 #include "base/key_spelling.h"
 #include "base/mime.h"
 #include "base/result.h"
+#include "base/text.h"
 #include "cli/terminal/layout.h"
 #include "platform/files.h"
 #include "platform/process.h"
@@ -91,8 +92,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kSpace = " \t\r\n";
-
 std::string message_line(std::string_view role, const std::string& content) {
   openai::JsonWriter out;
   out.begin_object().member("role", role).member("content", content).end_object();
@@ -133,7 +132,7 @@ Result<json::array> parse_lines(std::string_view text) {
   json::array messages;
   while (!text.empty()) {
     const std::string_view line = take_before(text, "\n");
-    if (line.find_first_not_of(kSpace) == std::string_view::npos) { continue; }
+    if (trimmed(line).empty()) { continue; }
     boost::system::error_code broken;
     messages.push_back(json::parse(line, broken));
     if (broken) { return Error{nth(messages.size() - 1) + " is not JSON: " + broken.message()}; }
@@ -142,8 +141,7 @@ Result<json::array> parse_lines(std::string_view text) {
 }
 
 Result<json::array> parse_messages(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(kSpace);
-  if (begin == std::string_view::npos || text[begin] != '[') { return parse_lines(text); }
+  if (!trimmed(text).starts_with('[')) { return parse_lines(text); }
   boost::system::error_code broken;
   json::value messages = json::parse(text, broken);
   if (broken) { return Error{"it is not JSON: " + broken.message()}; }

@@ -192,7 +192,6 @@ Result<void> LocalNodes::launch(boost::asio::io_context& context, const LocalNod
     Result<PortReservation> reservation = PortReservation::make();
     if (!reservation) { return reservation.error(); }
     Node& node = nodes_.emplace_back();
-    node.name = node_name(i);
     node.port = reservation->port();
     node.reservation = std::move(*reservation);
   }
@@ -231,7 +230,7 @@ void LocalNodes::on_exit(std::size_t index, const engine::ChildExit& exit) {
   if (constexpr std::string_view kPrefix = "murmur: "; why.starts_with(kPrefix)) {
     why.erase(0, kPrefix.size());
   }
-  failure_ = node.name + " could not start: " + why;
+  failure_ = node_name(index) + " could not start: " + why;
 }
 
 std::size_t LocalNodes::ready() const {
@@ -239,10 +238,7 @@ std::size_t LocalNodes::ready() const {
 }
 
 net::Endpoint LocalNodes::endpoint(std::size_t index) const {
-  net::Endpoint endpoint;
-  endpoint.host = "127.0.0.1";
-  endpoint.port = nodes_.at(index).port;
-  return endpoint;
+  return {.host = "127.0.0.1", .port = nodes_.at(index).port};
 }
 
 void LocalNodes::terminate(Duration grace) {

@@ -92,7 +92,6 @@ class LocalNodes {
 
  private:
   struct Node {
-    std::string name;
     std::optional<PortReservation> reservation;  // until it listens
     std::uint16_t port = 0;
     bool ready = false;

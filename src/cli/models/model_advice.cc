@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <chrono>
-#include <cstdlib>
 #include <exception>
 #include <limits>
 #include <memory>
@@ -120,12 +119,10 @@ http::ModelsView rated_models(CommandContext& command, const std::string& data_f
 
 std::string user_language() {
   for (const char* const name : {"LC_ALL", "LC_MESSAGES", "LANG"}) {
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
-    const char* const value = std::getenv(name);
-    if (value == nullptr || *value == '\0') { continue; }
-    const std::string_view locale = value;
-    const std::string_view code = locale.substr(0, locale.find_first_of("_.@"));
-    return code == "C" || code == "POSIX" || code.empty() ? "en" : std::string(code);
+    const std::string locale = platform::variable(name);
+    if (locale.empty()) { continue; }
+    const std::string code = locale.substr(0, locale.find_first_of("_.@"));
+    return code == "C" || code == "POSIX" || code.empty() ? "en" : code;
   }
   const std::string_view system = uloc_getDefault();  // Windows has no such variables
   return system.size() < 2 ? "en" : std::string(system.substr(0, system.find('_')));

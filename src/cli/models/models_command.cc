@@ -39,9 +39,7 @@ constexpr std::size_t kAllColumnsWidth = 160;
 /// Rounds up to a multiple of `step` gigabytes: the values are not more exact than that.
 std::string gigabytes(std::uint64_t bytes, double step) {
   const double rounded = std::ceil(static_cast<double>(bytes) / 1e9 / step) * step;
-  char text[32];
-  std::snprintf(text, sizeof text, step < 0.1 ? "%.2f GB" : "%.1f GB", rounded);
-  return text;
+  return decimal(rounded, step < 0.1 ? 2 : 1) + " GB";
 }
 
 std::string quant_of(const models::StoredModel& model) {

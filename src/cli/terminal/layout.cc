@@ -21,17 +21,12 @@ struct Character {
   std::uint32_t code_point = 0xfffd;  // also for bytes that are not UTF-8
 };
 
-// Requires a non-empty text.
-Character first_character(std::string_view text) {
-  const auto [code, size] = first_code_point(text);
-  return {text.substr(0, size), code};
-}
-
 std::vector<Character> characters_of(std::string_view text) {
   std::vector<Character> characters;
   while (!text.empty()) {
-    characters.push_back(first_character(text));
-    text.remove_prefix(characters.back().bytes.size());
+    const auto [code, size] = first_code_point(text);
+    characters.push_back({text.substr(0, size), code});
+    text.remove_prefix(size);
   }
   return characters;
 }
