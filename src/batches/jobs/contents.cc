@@ -15,46 +15,10 @@ namespace {
 
 using platform::File;
 
-/// A file whose errors become the database's fault.
-class OpenFile {
- public:
-  OpenFile(Database& database, const std::string& path, unsigned mode) : database_(database) {
-    if (database.fault()) { return; }
-    file_ = File::open(path, mode);
-    check(file_.descriptor());
-  }
-
-  void write_end(std::int64_t offset, std::string_view bytes) {
-    if (is_good()) { check(file_.resize(static_cast<std::uint64_t>(offset)) ? 0 : -1); }
-    while (is_good() && !bytes.empty()) {
-      const std::size_t written = check(file_.write_at(static_cast<std::uint64_t>(offset), bytes));
-      bytes.remove_prefix(written);
-      offset += static_cast<std::int64_t>(written);
-    }
-  }
-
-  [[nodiscard]] std::string read(std::int64_t offset, std::size_t count) {
-    std::string bytes(count, '\0');
-    bytes.resize(is_good() ? check(file_.read_at(static_cast<std::uint64_t>(offset), bytes)) : 0);
-    return bytes;
-  }
-
-  void sync() {
-    if (is_good()) { check(file_.sync() ? 0 : -1); }
-  }
-
- private:
-  [[nodiscard]] bool is_good() const { return !database_.fault(); }
-  /// Returns a system call's result, or 0 after an error.
-  std::size_t check(std::int64_t result) {
-    if (result >= 0) { return static_cast<std::size_t>(result); }
-    database_.fail(fault_of_errno(errno, database_.folder()));
-    return 0;
-  }
-
-  Database& database_;
-  File file_;
-};
+/// Makes `errno` the database's fault if a system call has failed.
+void expect_success(Database& database, bool has_succeeded) {
+  if (!has_succeeded) { database.fail(fault_of_errno(errno, database.folder())); }
+}
 
 std::string content_path(const Database& database, const std::string& id) {
   return contents_folder(database.folder()) + "/" + id;
@@ -91,8 +55,11 @@ void write_content(Database& database, const std::string& id, std::int64_t offse
   const auto size = [&] { return std::max<std::int64_t>(content_size(database, id), 0); };
   const std::int64_t before = size();
   if (before < offset) { expect_size(database, id, offset); }
-  OpenFile(database, content_path(database, id), File::kWrite | File::kCreate)
-      .write_end(offset, bytes);
+  if (!database.fault()) {
+    const auto at = static_cast<std::uint64_t>(offset);
+    const File file = File::open(content_path(database, id), File::kWrite | File::kCreate);
+    expect_success(database, file && file.resize(at) && file.seek(at) && file.write(bytes));
+  }
   database.count_content(size() - before);
 }
 
@@ -103,10 +70,10 @@ void append_content(Database& database, const std::string& id, std::string_view 
 void sync_content(Database& database, const std::string& id, std::int64_t bytes) {
   if (bytes == 0) { write_content(database, id, 0, ""); }
   expect_size(database, id, bytes);
-  OpenFile(database, content_path(database, id), File::kWrite).sync();
-  if (!database.fault() && !platform::sync_folder(contents_folder(database.folder()))) {
-    database.fail(fault_of_errno(errno, database.folder()));
-  }
+  if (database.fault()) { return; }
+  const File file = File::open(content_path(database, id), File::kWrite);
+  expect_success(database,
+                 file && file.sync() && platform::sync_folder(contents_folder(database.folder())));
 }
 
 std::string read_content(Database& database, const std::string& id, std::int64_t offset,
@@ -114,8 +81,13 @@ std::string read_content(Database& database, const std::string& id, std::int64_t
   const std::optional<std::int64_t> size = needed_size(database, id);
   if (!size || offset >= *size) { return ""; }
   expect_size(database, id, *size);
-  const std::size_t count = std::min(bytes_max, static_cast<std::size_t>(*size - offset));
-  return OpenFile(database, content_path(database, id), File::kRead).read(offset, count);
+  if (database.fault()) { return ""; }
+  std::string bytes(std::min(bytes_max, static_cast<std::size_t>(*size - offset)), '\0');
+  const File file = File::open(content_path(database, id), File::kRead);
+  const std::int64_t count = file ? file.read_at(static_cast<std::uint64_t>(offset), bytes) : -1;
+  expect_success(database, count >= 0);
+  bytes.resize(count < 0 ? 0 : static_cast<std::size_t>(count));
+  return bytes;
 }
 
 void release_content(Database& database, const std::string& id) {
