@@ -1,11 +1,15 @@
 #pragma once
 
+#include <condition_variable>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -80,18 +84,49 @@ class Store {
 
   /// Returns why nothing can be stored now; nothing if all is well. It ends when work other than
   /// a Read finds that the disk takes writes again.
-  [[nodiscard]] const std::optional<Fault>& trouble() const;
+  [[nodiscard]] const std::optional<Fault>& trouble() const { return trouble_; }
   /// Returns the same, or else that the store is over its limit: why nothing new is accepted.
   [[nodiscard]] std::optional<Fault> obstacle() const;
   /// Returns the bytes on the disk after the last piece of work.
-  [[nodiscard]] std::int64_t bytes() const;
+  [[nodiscard]] std::int64_t bytes() const { return bytes_; }
 
  private:
-  class Thread;
-  void submit(Access access, std::function<void(Database&)> work,
-              std::function<void(std::optional<Fault>)> done);
+  using Callback = std::function<void(std::optional<Fault>)>;
+  struct Piece {
+    Access access;
+    std::function<void(Database&)> work;
+  };
+  struct Report {
+    std::optional<Fault> fault;
+    std::optional<Fault> trouble;
+    std::int64_t bytes = 0;
+  };
 
-  std::unique_ptr<Thread> thread_;
+  void submit(Access access, std::function<void(Database&)> work, Callback done);
+  /// Waits for work. Returns nothing once the store stops and all work is done.
+  std::optional<Piece> take();
+  void serve();
+  void hear(const Report& report);
+
+  const StoreConfig config_;
+
+  // There are two queues: work for the store's thread, and its callbacks, which never leave the
+  // node's thread. Work ends in the order in which it came. Each caller has few pieces open at a
+  // time, which bounds both.
+
+  // The node's thread.
+  std::shared_ptr<Store*> self_ = std::make_shared<Store*>(this);  // null once the thread has ended
+  std::deque<Callback> waiting_;
+  std::optional<Fault> trouble_;
+  std::int64_t bytes_ = 0;
+
+  // Both threads.
+  std::mutex mutex_;
+  std::condition_variable has_news_;
+  std::deque<Piece> queue_;
+  bool is_stopping_ = false;
+
+  std::thread thread_;  // the last member, because it starts at once
 };
 
 /// Returns `prefix` and 24 random hexadecimal digits. Any thread may call it.
