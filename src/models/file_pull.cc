@@ -86,16 +86,18 @@ Result<void> PartFile::set_origin(PartOrigin origin) {
   return write_private_file(note(), note_text(origin_));
 }
 
-Result<bool> PartFile::hash_more() {
-  if (hashed_ == bytes_) { return false; }
-  std::string piece(std::min<std::uint64_t>(kHashPieceBytes, bytes_ - hashed_), '\0');
-  const std::int64_t n = file_.read_at(hashed_, piece);
-  if (n <= 0) { return failed("read"); }
-  piece.resize(static_cast<std::size_t>(n));
-  if (hashed_ == 0) { beginning_ = piece.substr(0, kMagic.size()); }
-  hash_->add(piece);
-  hashed_ += piece.size();
-  return hashed_ < bytes_;
+Result<void> PartFile::hash_kept(const std::function<bool()>& goes_on) {
+  while (hashed_ < bytes_) {
+    std::string piece(std::min<std::uint64_t>(kHashPieceBytes, bytes_ - hashed_), '\0');
+    const std::int64_t n = file_.read_at(hashed_, piece);
+    if (n <= 0) { return failed("read"); }
+    piece.resize(static_cast<std::size_t>(n));
+    if (hashed_ == 0) { beginning_ = piece.substr(0, kMagic.size()); }
+    hash_->add(piece);
+    hashed_ += piece.size();
+    if (!goes_on()) { return Error{"stopped"}; }
+  }
+  return {};
 }
 
 Result<void> PartFile::append(std::string_view bytes) {
@@ -139,6 +141,11 @@ namespace {
 
 TransferError final_error(Sentence message) { return {std::move(message), false, std::nullopt}; }
 
+/// Returns the error of a step on this device, which another attempt would not mend.
+std::optional<TransferError> local_error(const Result<void>& step) {
+  return step ? std::nullopt : std::optional(final_error(step.error().message));
+}
+
 }  // namespace
 
 FilePull::FilePull(WebClient& client, const Hub& hub, const Store& store, const PlannedFile& file,
@@ -170,9 +177,7 @@ std::optional<TransferError> FilePull::attempt() {
   error_.reset();
   // Request the whole file if the server cannot tell whether it has changed.
   if (part_.bytes() > 0 && wanted_.sha256.empty() && !wanted_.has_strong_etag()) {
-    if (const auto emptied = part_.restart(); !emptied) {
-      return final_error(emptied.error().message);
-    }
+    if (auto wrong = local_error(part_.restart())) { return wrong; }
   }
   const auto head = client_.get(
       file_.url, range(), [this](const WebHead& it) { return on_head(it); },
@@ -185,17 +190,14 @@ std::optional<TransferError> FilePull::attempt() {
 }
 
 bool FilePull::on_head(const WebHead& head) {
-  error_ = learn(linked_file(head));
+  const LinkedFile told = linked_file(head);
+  // The latest hash counts, because the URL may lead to another file now.
+  if (!told.sha256.empty() && file_.sha256.empty()) { wanted_.sha256 = told.sha256; }
+  error_ = learn_bytes(told.bytes);
   if (error_) { return false; }
   if (head.is_redirect()) { return true; }
   error_ = place_body(head);
   return !error_;
-}
-
-std::optional<TransferError> FilePull::learn(const LinkedFile& told) {
-  // The latest hash counts, because the URL may lead to another file now.
-  if (!told.sha256.empty() && file_.sha256.empty()) { wanted_.sha256 = told.sha256; }
-  return learn_bytes(told.bytes);
 }
 
 std::optional<TransferError> FilePull::learn_bytes(std::optional<std::uint64_t> bytes) {
@@ -221,17 +223,13 @@ std::optional<TransferError> FilePull::place_body(const WebHead& head) {
     if (auto wrong = go_on_from(head)) { return wrong; }
   } else {
     if (part_.bytes() > 0) {
-      if (const auto emptied = part_.restart(); !emptied) {
-        return final_error(emptied.error().message);
-      }
+      if (auto wrong = local_error(part_.restart())) { return wrong; }
       if (!file_.bytes) { wanted_.bytes.reset(); }  // it may be another file
     }
     if (auto wrong = learn_bytes(head.number("content-length"))) { return wrong; }
   }
   wanted_.etag = head.field("etag");
-  if (const auto noted = part_.set_origin(wanted_); !noted) {
-    return final_error(noted.error().message);
-  }
+  if (auto wrong = local_error(part_.set_origin(wanted_))) { return wrong; }
   return make_sure_of_room();
 }
 
@@ -249,17 +247,14 @@ std::optional<TransferError> FilePull::go_on_from(const WebHead& head) {
 }
 
 std::optional<TransferError> FilePull::start_again(const std::string& why) {
-  if (const auto emptied = part_.restart(); !emptied) {
-    return final_error(emptied.error().message);
-  }
+  if (auto wrong = local_error(part_.restart())) { return wrong; }
   return TransferError{shown_ + ": " + why, true, Duration::zero()};
 }
 
 std::optional<TransferError> FilePull::make_sure_of_room() {
   if (!wanted_.bytes) { return std::nullopt; }
   if (part_.bytes() > *wanted_.bytes) { return start_again("the file has become shorter"); }
-  const auto wrong = room_for(store_, *wanted_.bytes - part_.bytes());
-  return wrong ? std::optional(final_error(wrong->message)) : std::nullopt;
+  return local_error(room_for(store_, *wanted_.bytes - part_.bytes()));
 }
 
 bool FilePull::on_bytes(std::string_view bytes) {
@@ -267,9 +262,8 @@ bool FilePull::on_bytes(std::string_view bytes) {
     error_ = final_error(shown_ + ": the server sent more bytes than it announced");
     return false;
   }
-  if (const auto written = part_.append(bytes); !written) {
-    error_ = final_error(written.error().message);
-  } else if (file_.is_gguf && !part_.may_be_gguf()) {
+  error_ = local_error(part_.append(bytes));
+  if (!error_ && file_.is_gguf && !part_.may_be_gguf()) {
     part_.discard();
     error_ = final_error(shown_ + ": is not a GGUF model, despite its name");
   }

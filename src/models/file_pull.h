@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,9 +46,9 @@ class PartFile {
   /// Saves which file it is a part of.
   [[nodiscard]] Result<void> set_origin(PartOrigin origin);
 
-  /// Hashes a piece of what existed when the part was opened. Returns true if there is more. Must
-  /// be called until it returns false before append() and finish().
-  [[nodiscard]] Result<bool> hash_more();
+  /// Hashes what existed when the part was opened, and asks `goes_on` after each piece. Must
+  /// succeed before append() and finish().
+  [[nodiscard]] Result<void> hash_kept(const std::function<bool()>& goes_on);
   [[nodiscard]] std::uint64_t hashed() const { return hashed_; }
 
   /// After a failed write, the first of the bytes may have been written.
@@ -97,7 +98,6 @@ class FilePull {
   /// Returns whether the body is wanted. If not, and it is not a redirect, `error_` says why.
   bool on_head(const WebHead& head);
   bool on_bytes(std::string_view bytes);
-  [[nodiscard]] std::optional<TransferError> learn(const LinkedFile& told);
   [[nodiscard]] std::optional<TransferError> learn_bytes(std::optional<std::uint64_t> bytes);
   /// Uses the last head to find where the body starts in the file, or returns why it is useless.
   [[nodiscard]] std::optional<TransferError> place_body(const WebHead& head);

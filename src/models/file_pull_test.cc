@@ -46,7 +46,7 @@ TEST_F(PartFileTest, ContinuesAPartAndHashesAllOfIt) {
   EXPECT_EQ(part.origin().etag, "\"e\"");
   EXPECT_EQ(part.origin().bytes, 13U);
   ASSERT_TRUE(part.can_become(origin_));
-  while (part.hash_more().value()) {}
+  ASSERT_TRUE(part.hash_kept([] { return true; }));
   ASSERT_TRUE(part.append(" more"));
   EXPECT_TRUE(part.may_be_gguf());
   EXPECT_EQ(part.finish().value(), origin_.sha256);

@@ -377,8 +377,7 @@ Result<void> Pull::make_sure_of_room(const PullPlan& plan) const {
     const std::uint64_t kept = none ? 0 : there;
     if (file.bytes && kept < *file.bytes) { missing += *file.bytes - kept; }
   }
-  if (auto full = room_for(store_, missing)) { return *std::move(full); }
-  return {};
+  return room_for(store_, missing);
 }
 
 Result<Pulled> Pull::load(PullPlan plan) {
@@ -508,11 +507,7 @@ Result<void> Pull::load_part(FilePull& pull, PartFile& part) {
 
 Result<void> Pull::hash_kept_bytes(PartFile& part) {
   progress_.step = Step::Checking;
-  while (part.hashed() < part.bytes()) {
-    if (const auto more = part.hash_more(); !more) { return more.error(); }
-    if (!report_progress()) { return Error{"stopped"}; }
-  }
-  return {};
+  return part.hash_kept([this] { return report_progress(); });
 }
 
 void Pull::announce(const std::string& member) {

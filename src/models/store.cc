@@ -262,11 +262,11 @@ Result<std::uint64_t> Store::free_bytes() const {
   return std::uint64_t{space.available};
 }
 
-std::optional<Error> room_for(const Store& store, std::uint64_t bytes) {
+Result<void> room_for(const Store& store, std::uint64_t bytes) {
   const auto room = store.free_bytes();
   if (!room) { return room.error(); }
   bytes += store.reserve_bytes();
-  if (bytes <= *room) { return std::nullopt; }
+  if (bytes <= *room) { return {}; }
   const auto megabytes = [](std::uint64_t count) {
     constexpr std::uint64_t kMegabyte = 1'000'000;
     return count < kMegabyte ? std::to_string(count) + " bytes"

@@ -107,7 +107,7 @@ class Store {
   std::uint64_t reserve_bytes_;
 };
 
-/// Returns an error if `bytes` more do not fit; nothing if they do.
-[[nodiscard]] std::optional<Error> room_for(const Store& store, std::uint64_t bytes);
+/// Returns an error if `bytes` more do not fit.
+[[nodiscard]] Result<void> room_for(const Store& store, std::uint64_t bytes);
 
 }  // namespace murmur::models

@@ -86,11 +86,11 @@ TEST_F(StoreTest, OneProcessAtATimePullsAModel) {
 }
 
 TEST_F(StoreTest, ChecksTheFreeSpace) {
-  EXPECT_FALSE(room_for(store_, 1));
-  const auto error = room_for(store_, UINT64_MAX);
-  ASSERT_TRUE(error);
-  EXPECT_NE(error->message.find("not enough free space"), std::string::npos);
-  EXPECT_NE(error->message.find("--data"), std::string::npos);
+  EXPECT_TRUE(room_for(store_, 1));
+  const auto room = room_for(store_, UINT64_MAX);
+  ASSERT_FALSE(room);
+  EXPECT_NE(room.error().message.find("not enough free space"), std::string::npos);
+  EXPECT_NE(room.error().message.find("--data"), std::string::npos);
 }
 
 TEST_F(StoreTest, IsEmptyWithoutAFolder) { EXPECT_TRUE(Store("/nowhere/models").models().empty()); }

@@ -70,8 +70,7 @@ Result<void> Conversion::prepare() {
   for (const UnfinishedModel& kept : store_.unfinished()) {
     if (kept.name == plan_.manifest.name) { needed -= std::min(kept.bytes, weights); }
   }
-  if (auto full = room_for(store_, needed)) { return *std::move(full); }
-  return {};
+  return room_for(store_, needed);
 }
 
 Result<ManifestFile> Conversion::convert() {
@@ -132,7 +131,7 @@ Result<void> Conversion::quantise() {
     context.run_for(std::chrono::milliseconds(100));
   }
   if (!exit->by_signal && exit->number == 0) { return {}; }
-  if (auto full = room_for(store_, 1U << 20U)) { return *std::move(full); }
+  if (auto room = room_for(store_, 1U << 20U); !room) { return room; }
   return Error{"cannot quantise " + checkpoint_.name + ": " +
                (complaint.empty() ? engine::to_string(*exit) : complaint) +
                "; the same command tries again, and murmur rm deletes what is kept"};
@@ -141,10 +140,8 @@ Result<void> Conversion::quantise() {
 Result<ManifestFile> Conversion::finish() {
   auto part = PartFile::open(path_);
   if (!part) { return part.error(); }
-  while (part->hashed() < part->bytes()) {
-    if (const auto more = part->hash_more(); !more) { return more.error(); }
-    if (!watch_(PullProgress::Step::Finishing, 1)) { return Error{"stopped"}; }
-  }
+  const auto hashed = part->hash_kept([this] { return watch_(PullProgress::Step::Finishing, 1); });
+  if (!hashed) { return hashed.error(); }
   const auto hash = part->finish();
   if (!hash) { return hash.error(); }
   if (const auto whole = part->become_whole(); !whole) { return whole.error(); }
