@@ -19,22 +19,14 @@ constexpr std::string_view kTokenizerSettingsFile = "tokenizer_config.json";
 
 /// The tokens by their numbers. A model may have more rows than its tokenizer has tokens.
 struct ChatTokens {
-  // llama.cpp and SentencePiece number the kinds alike.
-  static constexpr std::int32_t kNormal = 1;
-  static constexpr std::int32_t kUnknown = 2;
-  static constexpr std::int32_t kControl = 3;
-  static constexpr std::int32_t kAdded = 4;
-  static constexpr std::int32_t kUnused = 5;
-  static constexpr std::int32_t kByte = 6;
-
-  explicit ChatTokens(std::size_t count) : kinds(count, kUnused) {
+  explicit ChatTokens(std::size_t count) : kinds(count, kUnusedToken) {
     for (std::size_t i = 0; i < count; ++i) { texts.push_back("[PAD" + std::to_string(i) + "]"); }
   }
 
   void set(const Field& id, std::string_view text, std::int32_t kind) {
     if (const auto number = id.whole_number(0, texts.size() - 1)) {
       texts[*number] = text;
-      if (kinds[*number] != kUnknown) { kinds[*number] = kind; }
+      if (kinds[*number] != kUnknownToken) { kinds[*number] = kind; }
     }
   }
 
@@ -95,9 +87,8 @@ Result<std::vector<float>> pieces_from_merges(const Field& model, ChatTokens& to
   }
   for (const std::string_view text : vocabulary.keys()) {
     const bool is_byte = text.size() == 6 && text.starts_with("<0x") && text.ends_with('>');
-    const std::int32_t kind = is_byte ? ChatTokens::kByte : ChatTokens::kNormal;
-    tokens.set(vocabulary[text], text,
-               text == model["unk_token"].text() ? ChatTokens::kUnknown : kind);
+    const std::int32_t kind = is_byte ? kByteToken : kNormalToken;
+    tokens.set(vocabulary[text], text, text == model["unk_token"].text() ? kUnknownToken : kind);
   }
   std::vector<float> scores(tokens.texts.size(), -1e9F);
   for (std::size_t rank = merges.size(); rank-- > 0;) {
@@ -121,13 +112,13 @@ Result<std::vector<float>> pieces_from_file(const Checkpoint& checkpoint, std::s
   ProtoFields pieces(*file);
   for (auto piece = pieces.next(); piece && id < scores.size(); piece = pieces.next()) {
     if (piece->first != 1) { continue; }
-    tokens.kinds[id] = ChatTokens::kNormal;
+    tokens.kinds[id] = kNormalToken;
     ProtoFields fields(piece->second);
     while (const auto field = fields.next()) {
       const auto [number, bytes] = *field;
       if (number == 1) { tokens.texts[id] = bytes; }
       if (number == 2 && bytes.size() == 4) { std::memcpy(&scores[id], bytes.data(), 4); }
-      if (number == 3 && bytes.size() == 1 && bytes[0] != ChatTokens::kAdded) {
+      if (number == 3 && bytes.size() == 1 && bytes[0] != kAddedToken) {
         tokens.kinds[id] = static_cast<unsigned char>(bytes[0]);
       }
     }
@@ -187,7 +178,7 @@ Result<void> add_byte_pairs(const Field& tokenizer, ChatTokens& tokens, GgufHead
   }
   const Field vocabulary = model["vocab"];
   for (const std::string_view text : vocabulary.keys()) {
-    tokens.set(vocabulary[text], text, ChatTokens::kNormal);
+    tokens.set(vocabulary[text], text, kNormalToken);
   }
   std::vector<std::string> merges;
   for (const Field& merge : model["merges"].items(model["merges"].size())) {
@@ -207,7 +198,7 @@ void take_added_tokens(const Field& added, ChatTokens& tokens) {
     const bool controls = token["special"].json() == "true" ||
                           (text.starts_with("<|") && text.ends_with("|>")) ||
                           (text.starts_with("<｜") && text.ends_with("｜>"));
-    tokens.set(token["id"], text, controls ? ChatTokens::kControl : ChatTokens::kAdded);
+    tokens.set(token["id"], text, controls ? kControlToken : kAddedToken);
   }
 }
 
@@ -245,7 +236,7 @@ Result<void> add_further_ends(const Field& listed, std::optional<std::uint64_t> 
     if (id == first) { continue; }
     if (taken == kRoles.size()) { return Error{"it has more end tokens than llama.cpp can keep"}; }
     head.add_number(std::string("tokenizer.ggml.") + kRoles[taken++] + "_token_id", id);
-    if (tokens.kinds[id] == ChatTokens::kAdded) { tokens.kinds[id] = ChatTokens::kControl; }
+    if (tokens.kinds[id] == kAddedToken) { tokens.kinds[id] = kControlToken; }
   }
   return {};
 }

@@ -160,35 +160,25 @@ Result<std::vector<FoundTensor>> find_tensors(Safetensors& weights, const Encode
   return found;
 }
 
-std::string stored_weights(const FoundTensor& tensor, const std::vector<float>& values) {
-  return tensor.is_q8() ? to_q8(values) : to_f32(values);
-}
-
-Result<void> write_rows(Safetensors& weights, const FoundTensor& tensor, bool shifted,
-                        const WriteBytes& write) {
-  const std::uint64_t columns = tensor.what.columns();
-  for (std::uint64_t row = tensor.what.first_row; row < tensor.what.rows(); row += kRowsAtOnce) {
-    const std::uint64_t rows = std::min(kRowsAtOnce, tensor.what.rows() - row);
-    auto values = weights.read(tensor.source, row * columns, rows * columns);
-    if (!values) { return values.error(); }
-    for (std::size_t i = 0; shifted && i < values->size(); ++i) {
-      (*values)[i] += tensor.shift[i % columns];
-    }
-    if (auto written = write(stored_weights(tensor, *values)); !written) { return written; }
-  }
-  return {};
-}
-
 Result<void> write_tensor(Safetensors& weights, const FoundTensor& tensor,
                           const WriteBytes& write) {
+  const std::uint64_t columns = tensor.what.columns();
   std::uint64_t size = 0;
-  const WriteBytes counting = [&](std::string_view bytes) {
-    size += bytes.size();
-    return write(bytes);
-  };
-  Result<void> written = write_rows(weights, tensor, false, counting);
-  if (written && !tensor.shift.empty()) { written = write_rows(weights, tensor, true, counting); }
-  return written ? write(GgufHead::padding(size)) : written;
+  for (const bool shifted : {false, true}) {
+    if (shifted && tensor.shift.empty()) { break; }
+    for (std::uint64_t row = tensor.what.first_row; row < tensor.what.rows(); row += kRowsAtOnce) {
+      const std::uint64_t rows = std::min(kRowsAtOnce, tensor.what.rows() - row);
+      auto values = weights.read(tensor.source, row * columns, rows * columns);
+      if (!values) { return values.error(); }
+      for (std::size_t i = 0; shifted && i < values->size(); ++i) {
+        (*values)[i] += tensor.shift[i % columns];
+      }
+      const std::string bytes = tensor.is_q8() ? to_q8(*values) : to_f32(*values);
+      size += bytes.size();
+      if (auto written = write(bytes); !written) { return written; }
+    }
+  }
+  return write(GgufHead::padding(size));
 }
 
 }  // namespace

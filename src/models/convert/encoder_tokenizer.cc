@@ -15,12 +15,6 @@ namespace {
 
 using openai::Field;
 
-// The kinds of tokens, as llama.cpp numbers them.
-constexpr std::int32_t kNormalToken = 1;
-constexpr std::int32_t kUnknownToken = 2;
-constexpr std::int32_t kControlToken = 3;
-constexpr std::int32_t kUnusedToken = 5;
-
 /// The tokens by their numbers.
 struct Vocabulary {
   std::vector<std::string> texts;

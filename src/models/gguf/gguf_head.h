@@ -45,6 +45,14 @@ class GgufHead {
   std::uint64_t data_bytes_ = 0;
 };
 
+// The kinds of tokens. llama.cpp and SentencePiece number them alike.
+inline constexpr std::int32_t kNormalToken = 1;
+inline constexpr std::int32_t kUnknownToken = 2;
+inline constexpr std::int32_t kControlToken = 3;
+inline constexpr std::int32_t kAddedToken = 4;
+inline constexpr std::int32_t kUnusedToken = 5;
+inline constexpr std::int32_t kByteToken = 6;
+
 // The formats in which files store weights. All are little-endian, as are the supported processors.
 
 /// Converts from IEEE 754's 16-bit format.
