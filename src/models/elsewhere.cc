@@ -8,7 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "base/key_spelling.h"
 #include "base/text.h"
@@ -32,9 +31,7 @@ std::string small_file(const Folder& path) {
 }
 
 std::string text_in(const openai::Field& object, std::string_view key) {
-  std::string text;
-  openai::MemberReader{object}(key, text);
-  return text;
+  return std::string(object[key].if_text().value_or(""));
 }
 
 /// Returns the files down to so many folders below `root`, sorted. Links count as their targets.

@@ -130,19 +130,16 @@ Sentence refusal(const Hub& hub, const WebHead& head, const std::string& what) {
     return say("hub_blocked", what);
   }
   if (head.status == 401 || head.status == 403) {
-    const std::string accept =
-        code == "GatedRepo" ? "accept its terms on its page there, and " : "";
+    const bool is_gated = code == "GatedRepo";
     if (hub.token.empty()) {
-      return code == "GatedRepo" ? say("hub_gated", what, head.status)
-                                 : say("hub_private", what, head.status);
+      return is_gated ? say("hub_gated", what, head.status) : say("hub_private", what, head.status);
     }
     if (!keeps_secrets(hub.endpoint)) {
       return what + ": requires a token" + status +
              ", which is sent only over https; HF_ENDPOINT is " + origin_of(hub.endpoint);
     }
-    return what + ": your token has no access" + status + "; " +
-           (accept.empty() ? "accept its terms on its page there, if it has any, and " : accept) +
-           "check HF_TOKEN";
+    return what + ": your token has no access" + status + "; accept its terms on its page there" +
+           (is_gated ? "" : ", if it has any") + ", and check HF_TOKEN";
   }
   const Sentence refused = say("hub_refused", what, head.status);
   return said.empty() ? refused : say("about", refused, said);

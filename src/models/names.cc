@@ -21,6 +21,9 @@ char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + '
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return upper(c) >= 'A' && upper(c) <= 'Z'; }
 bool is_letter_or_digit(char c) { return is_letter(c) || is_digit(c); }
+bool is_name_character(char c) {
+  return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_' || c == '+';
+}
 
 std::string upper_case(std::string_view text) {
   std::string upper_text(text);
@@ -33,10 +36,6 @@ std::string_view without_extension(std::string_view file) {
   const bool has =
       file.size() > bytes && is_same_name(file.substr(file.size() - bytes), kExtension);
   return has ? file.substr(0, file.size() - bytes) : file;
-}
-
-std::optional<std::uint32_t> five_digits(std::string_view text) {
-  return text.size() == kNumberDigits ? as_number<std::uint32_t>(text) : std::nullopt;
 }
 
 /// Recognises "Q4_K_M", "IQ2_XXS", "TQ1_0", "F16", "BF16", "MXFP4_MOE"; in capitals.
@@ -58,8 +57,8 @@ std::optional<SplitName> split_name(std::string_view file) {
   if (stem.size() == file.size() || stem.size() <= kTailBytes) { return std::nullopt; }
   const std::string_view tail = stem.substr(stem.size() - kTailBytes);
   if (tail[0] != '-' || tail.substr(1 + kNumberDigits, kOf.size()) != kOf) { return std::nullopt; }
-  const auto index = five_digits(tail.substr(1, kNumberDigits));
-  const auto count = five_digits(tail.substr(1 + kNumberDigits + kOf.size()));
+  const auto index = as_number<std::uint32_t>(tail.substr(1, kNumberDigits));
+  const auto count = as_number<std::uint32_t>(tail.substr(1 + kNumberDigits + kOf.size()));
   if (!index || !count || *index < 1 || *index > *count || *count > kSplitFilesMax) {
     return std::nullopt;
   }
@@ -122,20 +121,14 @@ bool is_safe_path(std::string_view path) {
 }
 
 bool is_model_name(std::string_view name) {
-  constexpr std::string_view kSigns = "-._+";
   return !name.empty() && name.size() <= kNameBytesMax && is_letter_or_digit(name.front()) &&
-         std::all_of(name.begin(), name.end(), [&](char c) {
-           return is_letter_or_digit(c) || kSigns.find(c) != kSigns.npos;
-         });
+         std::ranges::all_of(name, is_name_character);
 }
 
 std::string model_name(std::string_view text) {
   std::string name;
   for (const char c : text.substr(0, kNameBytesMax)) {
-    const std::string_view one(&c, 1);
-    const bool fits =
-        is_model_name(one) || (!name.empty() && is_model_name("x" + std::string(one)));
-    if (fits || !name.empty()) { name += fits ? c : '_'; }
+    if (is_letter_or_digit(c) || !name.empty()) { name += is_name_character(c) ? c : '_'; }
   }
   return name.empty() ? "model" : name;
 }
@@ -145,7 +138,7 @@ bool is_repo(std::string_view text) {
   const std::size_t slash = text.find('/');
   if (slash == text.npos) { return false; }
   const auto is_part = [](std::string_view part) {
-    return is_model_name("x" + std::string(part)) && part.size() <= kPartBytesMax &&
+    return std::ranges::all_of(part, is_name_character) && part.size() <= kPartBytesMax &&
            !part.empty() && part != "." && part.find("..") == part.npos;
   };
   return is_part(text.substr(0, slash)) && is_part(text.substr(slash + 1));

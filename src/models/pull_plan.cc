@@ -67,40 +67,31 @@ Result<HubFile> read_file_entry(const openai::Field& entry, std::string path) {
 }
 
 /// Groups the files of each model.
-class Shelf {
- public:
-  void add(HubFile file) {
-    const std::string_view name = base_name(file.path);
-    const std::string folder = file.path.substr(0, file.path.size() - name.size());
-    const auto split = split_name(name);
-    const std::string key =
-        folder + (split ? split_file(split->stem, 1, split->count) : std::string(name));
-    Set& set = sets_[key];
-    set.count = split ? split->count : 1;
-    set.files[split ? split->index : 1] = std::move(file);
-  }
-
-  std::vector<HubModel> models() && {
-    std::vector<HubModel> all;
-    for (auto& [key, set] : sets_) {
-      if (set.files.size() != set.count) { continue; }
-      HubModel model;
-      model.stem = stem_of(base_name(key));
-      model.quant = quant_of(model.stem);
-      for (auto& [index, file] : set.files) { model.files.push_back(std::move(file)); }
-      all.push_back(std::move(model));
-    }
-    std::ranges::stable_sort(all, {}, &HubModel::bytes);
-    return all;
-  }
-
- private:
+std::vector<HubModel> models_among(std::vector<HubFile> files) {
   struct Set {
     std::size_t count = 1;
     std::map<std::uint32_t, HubFile> files;  // by index, from 1
   };
-  std::map<std::string, Set> sets_;  // by the first file's path
-};
+  std::map<std::string, Set> sets;  // by the first file's path
+  for (HubFile& file : files) {
+    const std::string_view name = base_name(file.path);
+    const std::string folder = file.path.substr(0, file.path.size() - name.size());
+    const auto split = split_name(name);
+    Set& set = sets[split ? folder + split_file(split->stem, 1, split->count) : file.path];
+    set.count = split ? split->count : 1;
+    set.files[split ? split->index : 1] = std::move(file);
+  }
+  std::vector<HubModel> all;
+  for (auto& [key, set] : sets) {
+    if (set.files.size() != set.count) { continue; }
+    HubModel& model = all.emplace_back();
+    model.stem = stem_of(base_name(key));
+    model.quant = quant_of(model.stem);
+    for (auto& [index, file] : set.files) { model.files.push_back(std::move(file)); }
+  }
+  std::ranges::stable_sort(all, {}, &HubModel::bytes);
+  return all;
+}
 
 /// Returns a name that identifies the model among several: the quant if that is enough.
 std::string short_name(const Listing& listing, const HubModel& model) {
@@ -108,8 +99,7 @@ std::string short_name(const Listing& listing, const HubModel& model) {
   return model.quant.empty() || same > 1 ? model.stem : model.quant;
 }
 
-template <class Models>
-std::string listed(const Listing& listing, const Models& models) {
+std::string listed(const Listing& listing, const std::vector<HubModel>& models) {
   std::string text;
   std::size_t count = 0;
   for (const auto& model : models) {
@@ -176,21 +166,21 @@ Result<Listing> parse_listing(std::string_view json) {
   Listing listing;
   listing.revision = root["sha"].text().value_or("main");
   if (!is_model_name(listing.revision)) { listing.revision = "main"; }
-  Shelf shelf;
+  std::vector<HubFile> files;
   const std::vector<openai::Field> entries = root["siblings"].items(kFilesMax);
   std::vector<std::string> paths;
   for (const openai::Field& entry : entries) {
     if (!is_model_file(paths.emplace_back(entry["rfilename"].text().value_or("")))) { continue; }
     Result<HubFile> file = read_file_entry(entry, paths.back());
     if (!file) { return file.error(); }
-    shelf.add(*std::move(file));
+    files.push_back(*std::move(file));
   }
   for (const std::string& path : checkpoint_among(paths)) {
     const auto entry = entries.begin() + (std::ranges::find(paths, path) - paths.begin());
     listing.checkpoint.push_back(read_file_entry(*entry, path).value());
   }
   if (reader.problem()) { return Error{"cannot be read: " + printable(reader.problem()->message)}; }
-  listing.models = std::move(shelf).models();
+  listing.models = models_among(std::move(files));
   mark_accessories(listing.models);
   return listing;
 }

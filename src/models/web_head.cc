@@ -39,18 +39,12 @@ std::optional<std::uint64_t> WebHead::number(std::string_view name) const {
 }
 
 std::optional<ContentRange> content_range(const WebHead& head) {
-  constexpr std::string_view kUnit = "bytes ";
-  std::string_view text = head.field("content-range");
-  if (!text.starts_with(kUnit)) { return std::nullopt; }
-  text.remove_prefix(kUnit.size());
-  const std::size_t dash = text.find('-');
-  const std::size_t slash = text.find('/');
-  if (dash == text.npos || slash == text.npos || slash < dash) { return std::nullopt; }
-  const auto first = as_number<std::uint64_t>(text.substr(0, dash));
-  const auto last = as_number<std::uint64_t>(text.substr(dash + 1, slash - dash - 1));
-  const std::string_view whole = text.substr(slash + 1);
-  const auto whole_bytes = as_number<std::uint64_t>(whole);
-  const bool fits = whole == "*" || (whole_bytes && last && *last < *whole_bytes);
+  std::string_view rest = head.field("content-range");
+  if (take_before(rest, " ") != "bytes") { return std::nullopt; }
+  const auto first = as_number<std::uint64_t>(take_before(rest, "-"));
+  const auto last = as_number<std::uint64_t>(take_before(rest, "/"));
+  const auto whole_bytes = as_number<std::uint64_t>(rest);
+  const bool fits = rest == "*" || (whole_bytes && last && *last < *whole_bytes);
   if (!first || !last || *last < *first || !fits) { return std::nullopt; }
   return ContentRange{*first, whole_bytes};
 }

@@ -30,21 +30,22 @@ std::vector<std::string> paths_of(const Store& store, const StoredModel& model) 
   return paths;
 }
 
+bool is_whole(const Store& store, const Manifest& manifest) {
+  return std::ranges::all_of(manifest.files, [&](const ManifestFile& file) {
+    return SharedFile::open(store.path_of(file.name), file.bytes) != nullptr;
+  });
+}
+
 }  // namespace
 
 std::vector<Manifest> shared_manifests(const Store& store, std::string_view source) {
   std::vector<Manifest> manifests;
-  const auto is_whole = [&](const ManifestFile& file) {
-    return SharedFile::open(store.path_of(file.name), file.bytes) != nullptr;
-  };
   for (StoredModel& model : store.models()) {
     if (!model.manifest) { continue; }
     Manifest& manifest = *model.manifest;
     const bool is_meant =
         manifest.repo.empty() ? manifest.url == source : is_same_name(manifest.repo, source);
-    if (is_meant && std::ranges::all_of(manifest.files, is_whole)) {
-      manifests.push_back(std::move(manifest));
-    }
+    if (is_meant && is_whole(store, manifest)) { manifests.push_back(std::move(manifest)); }
   }
   return manifests;
 }
@@ -80,10 +81,7 @@ std::optional<Manifest> shared_manifest(const Store& store, std::string_view nam
     manifest.files.push_back(
         {std::string(base_name(path)), std::filesystem::file_size(path, missing), ""});
   }
-  const bool is_whole = std::ranges::all_of(manifest.files, [&](const ManifestFile& file) {
-    return SharedFile::open(store.path_of(file.name), file.bytes) != nullptr;
-  });
-  return is_whole ? std::optional(std::move(manifest)) : std::nullopt;
+  return is_whole(store, manifest) ? std::optional(std::move(manifest)) : std::nullopt;
 }
 
 std::shared_ptr<const SharedFile> SharedFile::open(const std::string& path, std::uint64_t bytes) {
