@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "base/numbers.h"
@@ -179,15 +178,10 @@ class WordReader {
   }
 
   void read_margins() {
-    std::set<std::string> seen;
     for (const std::string& path : main_.archive().paths()) {
       const bool is_header = path.starts_with("word/header");
       if ((!is_header && !path.starts_with("word/footer")) || !path.ends_with(".xml")) { continue; }
-      const std::string text = line_of(main_.archive().tree_of(path));
-      const bool is_page_number =
-          text.size() < 8 && text.find_first_not_of("0123456789 -/") == std::string::npos;
-      if (is_page_number || !seen.insert(text).second) { continue; }
-      out_.add_paragraph((is_header ? "Page header: " : "Page footer: ") + text);
+      out_.add_margin(is_header ? "header" : "footer", line_of(main_.archive().tree_of(path)));
     }
   }
 

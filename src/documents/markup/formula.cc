@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/join.hpp>
 #include <utility>
 
 #include "base/text.h"
@@ -32,15 +33,6 @@ std::string grouped(std::string_view text) {
   }
   const bool is_bracket = term.starts_with('(') && term.find(')') == term.size() - 1;
   return is_simple || is_bracket ? term : "(" + term + ")";
-}
-
-std::string joined(const std::vector<std::string>& terms, std::string_view between) {
-  std::string text;
-  for (const std::string& term : terms) {
-    if (&term != terms.data()) { text += between; }
-    text += term;
-  }
-  return text;
 }
 
 /// Returns a sign that Office keeps among an element's properties.
@@ -75,7 +67,7 @@ std::string term_of(const Node& element) {
   const auto limit = [&](const char* mark, std::size_t i) {
     return term(i).empty() ? "" : mark + term(i);
   };
-  if (name == "msqrt") { return "√" + grouped(joined(terms, "")) + " "; }
+  if (name == "msqrt") { return "√" + grouped(boost::join(terms, "")) + " "; }
   if (name == "mroot") { return term(0) + "^(1/" + term(1) + ")"; }
   if (name == "rad") {
     const std::string inner = grouped(term_of(element.child("e")));
@@ -86,19 +78,19 @@ std::string term_of(const Node& element) {
     return sign_of(element, "chr", "∫") + limit("_", 0) + limit("^", 1) + " " + term(2);
   }
   if (name == "d") {
-    return sign_of(element, "begChr", "(") + joined(terms, sign_of(element, "sepChr", "|")) +
+    return sign_of(element, "begChr", "(") + boost::join(terms, sign_of(element, "sepChr", "|")) +
            sign_of(element, "endChr", ")");
   }
   if (name == "mfenced") {
-    return std::string(element.find("open").value_or("(")) + joined(terms, ", ") +
+    return std::string(element.find("open").value_or("(")) + boost::join(terms, ", ") +
            std::string(element.find("close").value_or(")"));
   }
   if (name == "acc") { return term(0) + sign_of(element, "chr", "\u0302"); }
   if (name == "bar") { return term(0) + "\u0305"; }
   if (name == "mspace") { return " "; }
-  if (is_among(name, "mtable m eqArr oMathPara")) { return joined(terms, "; "); }
-  if (is_among(name, "mtr mr")) { return joined(terms, ", "); }
-  return joined(terms, is_among(name, "mmultiscripts mlabeledtr") ? " " : "");
+  if (is_among(name, "mtable m eqArr oMathPara")) { return boost::join(terms, "; "); }
+  if (is_among(name, "mtr mr")) { return boost::join(terms, ", "); }
+  return boost::join(terms, is_among(name, "mmultiscripts mlabeledtr") ? " " : "");
 }
 
 }  // namespace

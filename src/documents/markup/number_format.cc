@@ -37,6 +37,11 @@ struct FormatSection {
   std::vector<FormatToken> tokens;
   std::string condition;  // such as ">=100"
   std::uint32_t language = 0x409;
+
+  [[nodiscard]] std::ptrdiff_t count(std::string_view signs) const {
+    return std::ranges::count_if(tokens, [&](const FormatToken& it) { return it.is(signs); });
+  }
+  [[nodiscard]] bool has(std::string_view signs) const { return count(signs) > 0; }
 };
 
 void add_bracket(std::string_view inner, FormatSection& section) {
@@ -170,10 +175,7 @@ bool is_minutes(const std::vector<FormatToken>& tokens, std::size_t at) {
 std::string shown_time(double value, const FormatSection& section, bool from_1904) {
   namespace chrono = std::chrono;
   const std::vector<FormatToken>& tokens = section.tokens;
-  const auto count = [&](std::string_view signs) {
-    return std::ranges::count_if(tokens, [&](const FormatToken& it) { return it.is(signs); });
-  };
-  const auto decimals = static_cast<std::size_t>(std::min<std::ptrdiff_t>(count("0"), 3));
+  const auto decimals = static_cast<std::size_t>(std::min<std::ptrdiff_t>(section.count("0"), 3));
   const std::int64_t scale = std::llround(std::pow(10, decimals));
   const std::int64_t ticks = std::llround(value * 86400 * static_cast<double>(scale));
   const std::int64_t seconds = ticks / scale;
@@ -202,7 +204,7 @@ std::string shown_time(double value, const FormatSection& section, bool from_190
     } else if (token.is("d")) {
       text += padded(unsigned{date.day()}, width);
     } else if (token.is("hs")) {
-      const std::int64_t hours = count("a") > 0 ? (hour + 11) % 12 + 1 : hour;
+      const std::int64_t hours = section.has("a") ? (hour + 11) % 12 + 1 : hour;
       text += padded(token.is("h") ? hours : seconds % 60, width);
     } else if (token.is("[")) {
       const char unit = token.text[1];
@@ -391,14 +393,13 @@ std::string shown_number(double value, std::string_view format, bool from_1904) 
   }
   FormatSection& section = sections[index];
   settle_letters(section);
-  const auto has = [&](std::string_view signs) {
-    return std::ranges::any_of(section.tokens, [&](const auto& it) { return it.is(signs); });
-  };
   const double size = std::abs(value);
-  if (has("ymdhs[") && size >= kLastDay) { return general(value); }
-  std::string text = folded(has("ymdhs[")          ? shown_time(size, section, from_1904)
-                            : has("/") && has("?") ? shown_fraction(size, section.tokens)
-                                                   : shown_digits(size, section.tokens));
+  const bool is_time = section.has("ymdhs[");
+  const bool is_fraction = section.has("/") && section.has("?");
+  if (is_time && size >= kLastDay) { return general(value); }
+  std::string text = folded(is_time       ? shown_time(size, section, from_1904)
+                            : is_fraction ? shown_fraction(size, section.tokens)
+                                          : shown_digits(size, section.tokens));
   // A format may show a loss only by its colour.
   const bool has_sign = signs_in(section) > (index > 0 ? signs_in(sections[0]) : 0);
   if (value < 0 && !has_sign) { needs_minus = text.find_first_of("123456789") != text.npos; }
@@ -409,15 +410,12 @@ std::string stored_value(double value, std::string_view format, bool from_1904) 
   using enum document::Stored;
   FormatSection section = sections_of(format)[0];
   settle_letters(section);
-  const auto has = [&](std::string_view signs) {
-    return std::ranges::any_of(section.tokens, [&](const auto& it) { return it.is(signs); });
-  };
-  if (!has("ymdhs[")) {
-    return static_cast<char>(Number) + general(has("%") ? 100 * value : value);
+  if (!section.has("ymdhs[")) {
+    return static_cast<char>(Number) + general(section.has("%") ? 100 * value : value);
   }
   // A time of day may be the look of a whole date. No duration lasts ten years.
   constexpr double kDaysMax = 3650;
-  if (has("hs[") && !has("yd") && (section.condition.empty() || value < 1)) {
+  if (section.has("hs[") && !section.has("yd") && (section.condition.empty() || value < 1)) {
     return static_cast<char>(Hours) +
            general(24 * (value > kDaysMax ? std::fmod(value, 1) : value));
   }

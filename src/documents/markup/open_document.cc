@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "base/numbers.h"
@@ -74,13 +73,8 @@ class OpenReader {
     end_sheet();
     if (uncomputed_ > 0) { out_.note(say("cells_not_computed", uncomputed_)); }
     if (is_workbook_) { return; }
-    std::set<std::string> seen;
     for (const Node* const margin : common.all("header footer")) {
-      const std::string text = line_of(*margin, {});
-      const bool is_page_number =
-          text.size() < 8 && text.find_first_not_of("0123456789 -/") == std::string::npos;
-      if (is_page_number || !seen.insert(text).second) { continue; }
-      out_.add_paragraph("Page " + margin->name + ": " + text);
+      out_.add_margin(margin->name, line_of(*margin, {}));
     }
   }
 

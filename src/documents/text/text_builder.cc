@@ -123,6 +123,13 @@ void TextBuilder::add_paragraph(std::string_view text) {
   end_paragraph();
 }
 
+void TextBuilder::add_margin(const std::string& kind, const std::string& text) {
+  const bool is_page_number =
+      text.size() < 8 && text.find_first_not_of("0123456789 -/") == std::string::npos;
+  if (is_page_number || !margins_.insert(text).second) { return; }
+  add_paragraph("Page " + kind + ": " + text);
+}
+
 void TextBuilder::begin_item(std::string label) {
   if (!flow_.label.empty() && !label.empty()) { write_gap(); }  // an item that begins with a list
   if (!flow_.heading) { end_line(); }

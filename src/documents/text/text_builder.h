@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,8 @@ class TextBuilder {
  public:
   void add(std::string_view text, const TextStyle& style = {});
   void add_paragraph(std::string_view text);
+  /// Adds a page's "header" or "footer", unless it is only a page number or was added before.
+  void add_margin(const std::string& kind, const std::string& text);
   void end_line() { ask_for(Gap::Line); }
   void end_paragraph() { ask_for(Gap::Paragraph); }
 
@@ -86,6 +89,7 @@ class TextBuilder {
 
   Flow flow_;
   std::vector<Sentence> gaps_;
+  std::set<std::string> margins_;
   std::size_t pictures_ = 0;
   std::size_t symbols_ = 0;  // that are not known
   bool has_full_grid_ = false;
