@@ -186,7 +186,11 @@ test('SmolLM2-360M on two nodes', async (t) => {
       const body = ask(question, { max_tokens: 32, murmur: { trace: true } });
       const { choices, murmur } = await node.client.chat.completions.create(body);
       const isDoubted = murmur.remarks.some((it) => it.id === 'writer_unsure');
-      assert.ok(isDoubted, `${node.name}: ${choices[0].message.content}`);
+      // The second opinion is drawn by chance, and a name that it repeats is not doubted.
+      const text = choices[0].message.content;
+      const opinion = murmur.layers[0]?.proposals.find((it) => it.node !== node.name);
+      const isRepeated = opinion?.text.includes(text.match(/\p{Lu}\p{L}+/gu).at(-1));
+      assert.ok(isDoubted || isRepeated, `${node.name}: ${text}`);
     }
     for (const node of nodes) await eventually(() => isIdle(node), `${node.name} is idle`);
   });
