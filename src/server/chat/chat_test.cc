@@ -627,5 +627,20 @@ TEST_F(ChatTest, AnAnswerThatIsTooLongToAssembleIsAnError) {
   EXPECT_GE(client.read_response().status, 500U);
 }
 
+TEST(WholeReply, KnowsOfAFailureThatFollowsTheSuccessOfTheNode) {
+  asio::io_context context;
+  Outbox out(context.get_executor(), 0, [] {});
+  const auto too_long = make_whole(out, {}, {.answer_bytes = 4});
+  too_long->on_piece({.text = "Blue."});
+  too_long->on_end(kAnswered);
+  EXPECT_EQ(too_long->failure(), FailureKind::EngineFailed);
+
+  Outbox other(context.get_executor(), 0, [] {});
+  const auto garbled = make_plain_whole(other, openai::ApiFormat::Chat, "{}");
+  garbled->on_piece({.event = std::make_shared<const std::string>("no chunk")});
+  garbled->on_end(kAnswered);
+  EXPECT_EQ(garbled->failure(), FailureKind::EngineFailed);
+}
+
 }  // namespace
 }  // namespace murmur::http::testing

@@ -203,12 +203,12 @@ class Whole final : public Reply {
  private:
   void finish(const prompt::GenerationEnd& end, const moa::RunTrace* trace) override {
     if (gathered_ > bytes_max_) {
-      fail({.kind = FailureKind::EngineFailed,
-            .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
+      end_with({.kind = FailureKind::EngineFailed,
+                .message = "the answer is longer than " + std::to_string(bytes_max_) + " bytes"});
       return;
     }
     if (bad_event_) {
-      fail({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
+      end_with({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
       return;
     }
     if (formed_) {
@@ -258,7 +258,7 @@ class PlainWhole final : public Reply {
  private:
   void finish(const prompt::GenerationEnd&, const moa::RunTrace*) override {
     if (bad_event_) {
-      fail({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
+      end_with({.kind = FailureKind::EngineFailed, .message = bad_event_->message});
     } else {
       out_.end({.body = assembler_->finish()});
     }
