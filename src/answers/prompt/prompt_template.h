@@ -26,7 +26,7 @@ class PromptTemplate {
   /// Returns the default for writing one answer from all proposals. The text of both defaults is
   /// our own.
   [[nodiscard]] static PromptTemplate for_aggregation();
-  /// Returns the default for selection_mode the best proposal by its number.
+  /// Returns the default for choosing the best proposal by its number.
   [[nodiscard]] static PromptTemplate for_selection();
   /// Fails if a tag is unknown or unclosed, or if the question or the proposals have no place.
   [[nodiscard]] static Result<PromptTemplate> parse(std::string_view text);

@@ -35,8 +35,7 @@ inline constexpr std::string_view kMessageStart =
     R"("model":"local","content":[],"stop_reason":null,"stop_sequence":null,)"
     R"("usage":{"input_tokens":0,"output_tokens":0}}})";
 
-// One for each API format (stream_assembler.cc, stream_assembler.cc, stream_assembler.cc,
-// ollama.cc).
+// One for each API format (stream_assembler.cc, ollama.cc).
 
 [[nodiscard]] std::unique_ptr<AnswerAssembler> make_text_assembler();
 [[nodiscard]] std::unique_ptr<AnswerAssembler> make_native_assembler(std::string_view body);

@@ -223,7 +223,6 @@ CREATE INDEX idempotency_keys_by_expiry ON idempotency_keys (expires_at);
 CREATE INDEX idempotency_keys_by_work ON idempotency_keys (work_id);
 )sql";
 
-/// Entry N turns format N into format N + 1. A released entry never changes: append a new one.
 /// `layout` is JSON (server/attachments/library.cc). `vectors` has as many bytes for each passage.
 constexpr const char* kFormat2 = R"sql(
 CREATE TABLE library (
@@ -239,6 +238,7 @@ CREATE TABLE library_origin (
   UNIQUE (owner, name));
 )sql";
 
+/// Entry N turns format N into format N + 1. A released entry never changes: append a new one.
 constexpr std::array kMigrations{kFormat1, kFormat2, kFormat3};
 
 }  // namespace
