@@ -209,7 +209,8 @@ std::vector<FoundModel> find_elsewhere(const Store& store) {
   find_in_hub_cache(found);
   const auto key = [](const FoundModel& it) { return std::tie(it.program, it.label); };
   std::ranges::stable_sort(found, {}, key);
-  found.erase(std::ranges::unique(found, {}, key).begin(), found.end());
+  const auto same = [&](const FoundModel& a, const FoundModel& b) { return key(a) == key(b); };
+  found.erase(std::unique(found.begin(), found.end(), same), found.end());
 
   const std::vector<StoredModel> stored = store.models();
   std::set<std::string> taken;

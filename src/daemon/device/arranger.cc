@@ -259,7 +259,7 @@ asio::awaitable<void> Arranger::confirm_offers(Purpose purpose, std::string lang
                                                bool only_recommended) {
   while (!is_measuring() && host_.driver.loop().now() >= ask_hub_at_) {
     std::vector<models::Arrangement> offers = planner(purpose).offer(languages);
-    std::ranges::stable_partition(offers, &models::Arrangement::is_recommended);
+    std::ranges::stable_sort(offers, std::greater{}, &models::Arrangement::is_recommended);
     std::vector<std::string> files;
     for (const models::Arrangement& plan : offers) {
       if (plan.download_bytes == 0 || (only_recommended && !plan.is_recommended)) { continue; }

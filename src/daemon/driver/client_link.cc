@@ -1,8 +1,8 @@
 #include "daemon/driver/client_link.h"
 
 #include <algorithm>
+#include <boost/range/adaptor/reversed.hpp>
 #include <cstdint>
-#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -106,7 +106,7 @@ void ClientLink::end_all(const Failure& failure) {
   if (models_ != nullptr) { models_->end_all(failure); }
   // The newest first, so that none starts in the place of an older one.
   const std::map<RequestId, Asker> open = askers_;
-  for (const auto& [request, asker] : std::views::reverse(open)) { end(request, failure); }
+  for (const auto& [request, asker] : boost::adaptors::reverse(open)) { end(request, failure); }
 }
 
 void ClientLink::end(RequestId request, const Failure& failure) {

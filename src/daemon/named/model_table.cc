@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/range/adaptor/reversed.hpp>
 #include <filesystem>
 #include <list>
-#include <ranges>
 #include <utility>
 
 #include "base/hash.h"
@@ -117,7 +117,7 @@ struct ModelTable::Entry : Host {
   void end_started(const Sentence& why) {
     // The newest first, so that none starts in the place of an older one.
     const auto all = std::exchange(started, {});
-    for (const auto& [request, source] : std::views::reverse(all)) {
+    for (const auto& [request, source] : boost::adaptors::reverse(all)) {
       // A batch would wait for ever for an engine that is only unavailable.
       const bool fails = source == JobSource::Batch && guest;
       driver.clients().end(

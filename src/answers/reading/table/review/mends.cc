@@ -117,7 +117,7 @@ Verdict widen_to_word(const Case& it) {
     if (wider.empty() || is_pattern || std::ranges::find_first_of(own, asked) != own.end()) {
       return;
     }
-    one = std::ranges::max({one, std::ranges::min(wider, {}, texts_with)}, {}, texts_with);
+    one = std::ranges::max(one, std::ranges::min(wider, {}, texts_with), {}, texts_with);
   });
 }
 
@@ -127,11 +127,11 @@ Verdict split_value(const Case& it) {
     const std::string value = one.text();
     std::vector<std::string_view> words = words_of_key(value);
     const auto is_own = [&](std::string_view word) { return !is_named_in(it.question.key, word); };
-    const auto asked = std::ranges::stable_partition(words, is_own);
-    if (texts_with(one) == 0 && !asked.empty() && asked.size() + 1 == words.size() &&
+    const auto asked = std::stable_partition(words.begin(), words.end(), is_own);
+    if (texts_with(one) == 0 && asked != words.end() && asked - words.begin() == 1 &&
         words[0].size() > 2 && is_word_of_cell(document::comparable(words[0]), *one.column)) {
       one = containing(one.column, words[0]);
-      notes.push_back(say("table_word_ignored", asked[0]));
+      notes.push_back(say("table_word_ignored", *asked));
     }
   });
   return {.notes = notes, .formula = made.formula};

@@ -233,14 +233,14 @@ Verdict period_of_use(const Case& it) {
     }
     const Meter& meter = *it.sheet.columns[*reading.use].meter;
     const Column& time = it.sheet.columns[meter.time];
-    auto [first, last] = std::ranges::minmax(rows, {}, [&](auto row) { return time.value(row); });
-    if (item.column->meter && meter.previous.contains(first)) {
-      first = meter.previous.at(first);
-      made.notes.push_back(say("table_use_period", time.text(first), time.text(last)));
+    auto ends = std::ranges::minmax(rows, {}, [&](auto row) { return time.value(row); });
+    if (item.column->meter && meter.previous.contains(ends.min)) {
+      ends.min = meter.previous.at(ends.min);
+      made.notes.push_back(say("table_use_period", time.text(ends.min), time.text(ends.max)));
     }
     const auto fall = std::ranges::find_if(meter.falls, [&](std::uint32_t row) {
-      return time.value(row) >= time.value(first) &&
-             time.value(meter.previous.at(row)) <= time.value(last);
+      return time.value(row) >= time.value(ends.min) &&
+             time.value(meter.previous.at(row)) <= time.value(ends.max);
     });
     if (fall == meter.falls.end()) { continue; }
     made.notes.push_back(say("table_meter_falls", reading.name,
