@@ -163,7 +163,8 @@ def measure_split(setup: Setup, rounds: int) -> Json:
             heads.append(hosts[0])
             hosts[0].wait_until(lambda: "engine ready" in heads[-1].printed(), "the model")
         plans = [it.printed().partition("plan: ")[2].partition("\n")[0] for it in heads]
-        speeds = [[speeds_of(it.api, "local", 1500, 32) for it in heads] for _ in range(rounds)]
+        name = heads[0].api.json("/health")["model"]  # a split model refuses "local"
+        speeds = [[speeds_of(it.api, name, 1500, 32) for it in heads] for _ in range(rounds)]
         return {"plans": plans, "rounds": speeds}
 
 

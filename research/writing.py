@@ -163,7 +163,8 @@ def start_systems(args: argparse.Namespace, setup: Setup, lab: Lab) -> dict[str,
     cluster.add(writer, ["--model", setup.model, *flags, *own], setup.log(writer))
     cluster.add(helper, ["--model", guesser, *flags, *lends], setup.log(helper))
     writer.wait_until(lambda: members_ready(writer.api) == len(lab.hosts), "both", LOAD_TIMEOUT_S)
-    systems = {PLAIN: (writer.api, Case("local", FAR if args.split else NEAR, guesses=False))}
+    alone = writer.api.json("/health")["model"]  # a split model refuses "local"
+    systems = {PLAIN: (writer.api, Case(alone, FAR if args.split else NEAR, guesses=False))}
     systems |= {it: (writer.api, CASES[it]) for it in args.cases}
     if args.draft:
         systems["llama.cpp's draft"] = (start_with_draft(setup, lab, guesser), Case("any"))

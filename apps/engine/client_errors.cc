@@ -12,9 +12,9 @@
 
 #include "giving_way.h"
 #include "hooks.h"
+#include "job.h"
 #include "partners.h"
 #include "states/keeper.h"
-#include "text_pairs.h"
 
 namespace murmur {
 namespace {
@@ -53,13 +53,13 @@ Handler blaming_the_client(Handler handler) {
 }
 
 void adapt_routes(server_routes& routes) {
-  take_pair_limits_of(routes);
   for (const auto member : kReadingBodies) {
     routes.*member = blaming_the_client(std::move(routes.*member));
   }
   count_open_requests(routes);
   partners::adapt(routes);
   states::adapt(routes);
+  read_contexts(routes);
 }
 
 common_json format_error(const std::string& message, int type) {

@@ -15,6 +15,7 @@
 #include "computing_routes.h"
 #include "engine_threads.h"
 #include "hooks.h"
+#include "job.h"
 #include "partners.h"
 
 namespace murmur {
@@ -77,7 +78,7 @@ bool GivingWay::is_step_unwanted() {
 void count_open_requests(server_routes& routes) {
   for (const auto route : kComputingRoutes) {
     routes.*route = [handler = std::move(routes.*route)](const server_http_req& request) {
-      const bool is_background = request.headers.contains("Murmur-Background");
+      const bool is_background = request.job->context.is_background;
       std::shared_ptr<void> open =
           giving_way().enter(is_background ? request.should_stop : nullptr);
       server_http_res_ptr response = handler(request);
@@ -89,11 +90,6 @@ void count_open_requests(server_routes& routes) {
       return response;
     };
   }
-}
-
-bool is_for_node(const common_params& params) {
-  const auto is_socket = [](const std::string& name) { return name.ends_with(".sock"); };
-  return !params.api_keys.empty() || std::ranges::all_of(params.hostnames, is_socket);
 }
 
 void install_decode_hook() { hooks::decode.set(decode_while_wanted); }

@@ -5,7 +5,6 @@
 #include <memory>
 #include <mutex>
 
-struct common_params;  // NOLINT(readability-identifier-naming): llama.cpp's
 struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
 
 namespace murmur {
@@ -36,11 +35,7 @@ class GivingWay {
   bool step_is_background_ = false;
 };
 
-/// Makes llama.cpp's server break such steps off, if the processor computes them. A background
-/// request has the header `Murmur-Background`.
+/// Makes llama.cpp's server break such steps off, if the processor computes them.
 void count_open_requests(server_routes& routes);
-
-/// Returns whether only the node that has started the server can reach it.
-[[nodiscard]] bool is_for_node(const common_params& params);
 
 }  // namespace murmur

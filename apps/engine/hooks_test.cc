@@ -21,6 +21,7 @@
 
 #include "engine_threads.h"
 #include "giving_way.h"
+#include "job.h"
 #include "text_pairs.h"
 
 namespace murmur {
@@ -110,20 +111,21 @@ TEST(Hooks, AStepFailsOnceItsBackgroundRequestHasHungUp) {
     return std::make_unique<server_http_res>();
   };
   count_open_requests(routes);
+  read_contexts(routes);
 
   const std::function<bool()> has_hung_up = [] { return true; };
   routes.post_completions({{}, {}, "", "", "", {}, has_hung_up});
   EXPECT_EQ(status, 0);
-  routes.post_completions({{}, {{"Murmur-Background", "1"}}, "", "", "", {}, has_hung_up});
+  routes.post_completions({{}, {{"Murmur-Context", "background=1"}}, "", "", "", {}, has_hung_up});
   EXPECT_EQ(status, -3);
 }
 
 TEST(Hooks, APairToRerankIsCutAtTheLimit) {
   const llama_model_ptr model = student();
   const auto tokens = [&] {
-    return format_prompt_rerank(model.get(), llama_model_get_vocab(model.get()), nullptr, "Why?",
+    return hooks::tokenize_pair(model.get(), llama_model_get_vocab(model.get()), nullptr, "Why?",
                                 "one two three four five six seven eight nine ten eleven twelve",
-                                {}, {}, {})
+                                {}, {}, {}, 0)
         .size();
   };
   EXPECT_GT(tokens(), 12U);

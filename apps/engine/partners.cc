@@ -8,12 +8,9 @@
 #include <array>
 #include <cstdio>
 #include <future>
-#include <iterator>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <sstream>
 #include <utility>
 
 #include "base/encoding.h"
@@ -21,6 +18,7 @@
 #include "engine_threads.h"
 #include "giving_way.h"
 #include "guessing/writing.h"
+#include "job.h"
 #include "states/keeper.h"
 #include "together/partner.h"
 #include "together/writer.h"
@@ -31,17 +29,8 @@ namespace {
 using guessing::Writing;
 using together::Reading;
 
-/// The help for one request. Its response owns it.
-struct Helpers {
-  std::weak_ptr<Reading> reading;
-  std::weak_ptr<Writing> writing;
-
-  [[nodiscard]] bool are_gone() const { return reading.expired() && writing.expired(); }
-};
-
 struct Server {
-  bool is_private = false;  // only its node can ask it
-  together::Model model;    // without weights if it reads alone
+  together::Model model;  // without weights if it reads alone
   together::Experience experience;
   std::shared_ptr<Reading> planned;  // it has the next step
   std::weak_ptr<Reading> previous;   // it had the last one
@@ -57,22 +46,12 @@ struct Server {
   llama_context_params drafting = llama_context_default_params();
   guessing::Workshop shop;  // without a model if nothing is guessed
   std::pair<int, std::shared_ptr<Writing>> unhelped{-1, {}};  // the last task without members
-
-  std::mutex mutex;
-  std::map<int, Helpers> helpers;  // by task
-
-  Helpers helpers_of(int task) {
-    const std::scoped_lock lock(mutex);
-    return helpers.contains(task) ? helpers.at(task) : Helpers();
-  }
 };
 
 Server& server() {
   static auto* one = new Server();  // a thread may still compute while the process ends
   return *one;
 }
-
-thread_local Helpers helpers_of_request;
 
 void make_room(common_params& params) {
   constexpr auto kStep = static_cast<std::int32_t>(guessing::kLineMax + 1);
@@ -138,10 +117,10 @@ void note_devices(Server& it, const llama_model* weights) {
 void note_context(llama_model* weights, llama_context* context, const common_params& params) {
   Server& it = server();
   note_devices(it, weights);
-  it.is_private = is_for_node(params);
+  const bool is_for_node = note_listener(params);
   const bool is_as_in_file =
       params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
-  if (it.is_private && is_as_in_file && params.sleep_idle_seconds <= 0 &&
+  if (is_for_node && is_as_in_file && params.sleep_idle_seconds <= 0 &&
       llama_n_ubatch(context) >= together::kStepMax && together::can_be_shared(weights)) {
     it.model = {weights, context, common_context_params_to_llama(params)};
     it.model.settings.n_rs_seq = llama_n_rs_seq(context);
@@ -175,20 +154,14 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   if (!it.head_path.empty()) { load_head(it, context, params); }
 }
 
-void note_task(int task) {
-  if (helpers_of_request.are_gone()) { return; }
-  const std::scoped_lock lock(server().mutex);
-  std::erase_if(server().helpers, [](const auto& it) { return it.second.are_gone(); });
-  server().helpers[task] = std::exchange(helpers_of_request, {});
-}
-
 std::int32_t plan_step(const hooks::PromptStep& step) {
   Server& it = server();
-  const Helpers helpers = it.helpers_of(step.task);
-  it.planned = helpers.reading.lock();
+  const Job none;
+  const Job& job = step.job != nullptr ? *step.job : none;
+  it.planned = job.reading.lock();
   const std::int32_t end = it.planned ? it.planned->plan_step(step) : 0;
   // A member that helps to read can guess only afterwards.
-  if (const auto writing = helpers.writing.lock(); writing && end == 0 && step.end > 0) {
+  if (const auto writing = job.writing.lock(); writing && end == 0 && step.end > 0) {
     writing->members().call({step.tokens, static_cast<std::size_t>(step.end)});
   }
   // Short steps soon give every lender work (patch 0102).
@@ -201,9 +174,9 @@ std::int32_t plan_step(const hooks::PromptStep& step) {
   return end;
 }
 
-std::shared_ptr<Writing> writing_of(int task) {
+std::shared_ptr<Writing> writing_of(int task, const Job* job) {
   Server& it = server();
-  if (auto helped = it.helpers_of(task).writing.lock()) { return helped; }
+  if (auto helped = job != nullptr ? job->writing.lock() : nullptr) { return helped; }
   if (it.unhelped.first != task) {
     it.unhelped = {task, std::make_shared<Writing>(it.shop, "", std::vector<std::string>())};
   }
@@ -212,23 +185,8 @@ std::shared_ptr<Writing> writing_of(int task) {
 
 guessing::Tokens guess(hooks::WritingStep step) {
   if (server().shop.model == nullptr) { return {}; }
-  const std::shared_ptr<Writing> writing = writing_of(step.task);
+  const std::shared_ptr<Writing> writing = writing_of(step.task, step.job);
   return writing->guess(std::move(step));
-}
-
-/// The node's socket, and the words that lead through it to other engines.
-struct Tickets {
-  std::string place;
-  std::vector<std::string> words;
-};
-
-Tickets tickets_in(const server_http_req& request, const std::string& header) {
-  const auto found = request.headers.find(header);
-  if (found == request.headers.end() || !server().is_private) { return {}; }
-  std::istringstream words(found->second);
-  std::string place;
-  words >> place;
-  return {from_base64(place).value_or(""), {std::istream_iterator<std::string>(words), {}}};
 }
 
 std::string event_with(const std::string& key, const json& list) {
@@ -258,15 +216,14 @@ server_http_res_ptr write(const server_http_req& request,
   Server& it = server();
   std::shared_ptr<Reading> reading;
   std::shared_ptr<Writing> writing;
-  if (Tickets to = tickets_in(request, "Murmur-Partners");
+  Job& job = *request.job;
+  if (const auto& to = job.context.helpers.partners;
       !to.words.empty() && it.model.weights != nullptr) {
-    reading = std::make_shared<Reading>(it.model, it.experience, to.place, std::move(to.words));
+    job.reading = reading = std::make_shared<Reading>(it.model, it.experience, to.place, to.words);
   }
-  if (Tickets to = tickets_in(request, "Murmur-Guessers");
-      !to.words.empty() && it.takes_guesses_back) {
-    writing = std::make_shared<Writing>(it.shop, to.place, std::move(to.words));
+  if (const auto& to = job.context.helpers.guessers; !to.words.empty() && it.takes_guesses_back) {
+    job.writing = writing = std::make_shared<Writing>(it.shop, to.place, to.words);
   }
-  helpers_of_request = {reading, writing};
   server_http_res_ptr response = handler(request);
   if (response->is_stream() && (reading || writing)) {
     response->next = [reading, writing, next = std::move(response->next)](std::string& chunk) {
@@ -306,7 +263,7 @@ std::string answer(const together::Channel& channel, together::Progress& progres
 server_http_res_ptr help(const server_http_req& request) {
   auto response = std::make_unique<server_http_res>();
   response->data = "{}";
-  if (const Tickets writer = tickets_in(request, "Murmur-Writer"); writer.words.size() == 1) {
+  if (const auto& writer = request.job->context.helpers.writer; writer.words.size() == 1) {
     const together::Channel channel(writer.place, writer.words[0]);
     together::Progress progress;
     auto done = std::async(std::launch::async, [&] { return answer(channel, progress); });
@@ -326,7 +283,6 @@ server_http_res_ptr help(const server_http_req& request) {
 void install_hooks() {
   hooks::make_room.set(make_room);
   hooks::note_context.set(note_context);
-  hooks::note_task.set(note_task);
   hooks::plan_step.set(plan_step);
   hooks::guess.set(guess);
   states::on_erasure([] {
@@ -335,7 +291,8 @@ void install_hooks() {
     if (lock) { server().shop.guesser_task = -1; }
     return lock.owns_lock();
   });
-  hooks::note_hits.set([](int task, std::size_t hits) { writing_of(task)->note_hits(hits); });
+  hooks::note_hits.set(
+      [](int task, const Job* job, std::size_t hits) { writing_of(task, job)->note_hits(hits); });
 }
 
 void take_flags(int& argc, char** argv) {
@@ -351,13 +308,15 @@ void adapt(server_routes& routes) {
   routes.get_props = [handler = std::move(routes.get_props)](const server_http_req& request) {
     server_http_res_ptr response = handler(request);
     if (response->status == 200 && response->data.starts_with("{\"")) {
-      response->data.insert(1, R"("gpu_percent":)" + std::to_string(server().gpu_percent) + ",");
+      response->data.insert(1, R"("gpu_percent":)" + std::to_string(server().gpu_percent) +
+                                   (states::store() != nullptr ? R"(,"has_store":true,)" : ","));
     }
     return response;
   };
   routes.post_chat_completions =
       [handler = std::move(routes.post_chat_completions)](const server_http_req& request) {
-        return request.headers.contains("Murmur-Writer") ? help(request) : write(request, handler);
+        const bool is_call = !request.job->context.helpers.writer.words.empty();
+        return is_call ? help(request) : write(request, handler);
       };
 }
 

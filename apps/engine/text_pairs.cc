@@ -3,7 +3,6 @@
 
 #include <murmur_hooks.h>
 #include <server-common.h>
-#include <server-context.h>
 
 #include <algorithm>
 #include <array>
@@ -23,9 +22,6 @@ std::size_t& pair_limit() {
   static std::size_t limit = 0;
   return limit;
 }
-
-/// The same for the request that this thread answers.
-thread_local std::size_t pair_limit_of_request = 0;
 
 /// Gives the second text its token type, in a model that Murmur converted: such a file has each
 /// token a second time (src/models/convert/encoder_tokenizer.h).
@@ -53,7 +49,7 @@ void shorten(std::string& text, std::size_t tokens, std::size_t limit) {
 server_tokens tokenize_pair(const llama_model* model, const llama_vocab* vocab, mtmd_context* media,
                             const std::string& query, const std::string& text,
                             const hooks::Files& query_files, const hooks::Files& text_files,
-                            const mtmd_helper_init_opt& options) {
+                            const mtmd_helper_init_opt& options, int own_limit) {
   std::string first = query;
   std::string second = text;
   const auto tokenize = [&] {
@@ -64,7 +60,7 @@ server_tokens tokenize_pair(const llama_model* model, const llama_vocab* vocab, 
   if (!query_files.empty() || !text_files.empty()) { return tokens; }  // a cut may lose their marks
   const auto trained = static_cast<std::size_t>(llama_model_n_ctx_train(model));
   const std::size_t limit =
-      pair_limit_of_request > 0 ? std::min(pair_limit_of_request, trained - 1) : pair_limit();
+      own_limit > 0 ? std::min(static_cast<std::size_t>(own_limit), trained - 1) : pair_limit();
   while (limit > 0 && tokens.size() > limit && !(first.empty() && second.empty())) {
     shorten(first.size() > second.size() ? first : second, tokens.size(), limit);
     tokens = tokenize();
@@ -88,14 +84,6 @@ bool take_pair_limit(int& argc, char** argv) {
   std::rotate(flag, flag + 2, end);
   argc -= 2;
   return true;
-}
-
-void take_pair_limits_of(server_routes& routes) {
-  routes.post_rerank = [handler = std::move(routes.post_rerank)](const server_http_req& request) {
-    const int limit = json_value(json::parse(request.body), "cut_pairs_at", 0);
-    pair_limit_of_request = static_cast<std::size_t>(std::max(limit, 0));
-    return handler(request);
-  };
 }
 
 void install_pair_hook() { hooks::tokenize_pair.set(tokenize_pair); }

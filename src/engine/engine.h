@@ -50,6 +50,8 @@ struct EngineInfo {
   std::string props = {};         ///< such a server's answer to GET /props
   double gpu_share = 1;           ///< of the weights, if it uses one; 1 if the server does not say
   bool has_states = false;        ///< it is the bundled one, with a prompt cache
+  bool has_foreign_cache = false;  ///< it keeps prompts where Murmur neither parts nor erases them
+  prompt::ModelPlace place = {};
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -217,15 +217,6 @@ bool mentions(const EngineJob& job, std::string_view words) {
          (chat.form && has_them(chat.form->fields));
 }
 
-std::pair<std::string, std::string> state_header(const EngineJob& job) {
-  const auto* const plain = std::get_if<prompt::PlainGeneration>(job.generation.get());
-  const prompt::Asker asker = plain != nullptr ? plain->asker : chat_of(job)->sampling.asker;
-  const bool may_share = plain != nullptr ? plain->may_share : chat_of(job)->sampling.may_share;
-  const char* const members = asker == prompt::Asker::KeepingMember ? "keeping" : "member";
-  return {"Murmur-State", std::string(asker == prompt::Asker::Own ? "own" : members) +
-                              (may_share ? " shared" : "")};
-}
-
 Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string body,
                                                      const openai::ServerDialect& dialect) {
   openai::PlainRequest request{std::move(body)};
@@ -239,24 +230,8 @@ Result<net::HttpRequest, Failure> generation_request(EngineJob& job, std::string
   const openai::ServerAdapter::Stamp stamp{std::to_string(now.count()), now / 1s};
   auto adapted = job.adapter.adapt(std::move(request), dialect, stamp);
   if (!adapted) { return adapted.error(); }
-  net::HttpRequest sent{
+  return net::HttpRequest{
       .method = "POST", .target = std::move(adapted->path), .body = std::move(adapted->body)};
-  if (std::visit([](const auto& some) { return some.is_background; }, *job.generation)) {
-    sent.headers.emplace_back("Murmur-Background", "1");  // see apps/engine/giving_way.h
-  }
-  // See apps/engine/partners.h.
-  std::visit(
-      [&](const auto& it) {
-        if (!it.partners.empty()) { sent.headers.emplace_back("Murmur-Partners", it.partners); }
-        if (!it.guessers.empty()) { sent.headers.emplace_back("Murmur-Guessers", it.guessers); }
-        if (!it.holders.empty()) { sent.headers.emplace_back("Murmur-Holders", it.holders); }
-      },
-      *job.generation);
-  const auto* const help = std::get_if<prompt::PlainGeneration>(job.generation.get());
-  if (help != nullptr && !help->writer.empty()) {
-    sent.headers.emplace_back("Murmur-Writer", help->writer);
-  }
-  return sent;
 }
 
 std::optional<std::string> whole_answer(const EngineJob& job, const net::HttpResponse& response) {

@@ -129,8 +129,6 @@ struct EngineJob {
 /// only one.
 [[nodiscard]] std::uint32_t choices_of(const EngineJob& job);
 [[nodiscard]] bool is_chat(const EngineJob& job);
-/// Returns the header that tells the bundled engine whose state the job leaves.
-[[nodiscard]] std::pair<std::string, std::string> state_header(const EngineJob& job);
 /// Returns whether the answer comes in one piece, never as a stream.
 [[nodiscard]] bool is_whole(const prompt::Generation& generation);
 /// Returns whether `words` appear anywhere in the client's request.

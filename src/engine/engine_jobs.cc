@@ -188,7 +188,7 @@ class EngineJobs::Impl {
     const bool any_whole = std::any_of(jobs_.begin(), jobs_.end(), [this](const auto& entry) {
       const EngineJob& job = *entry.second;
       const bool may_fetch =
-          std::visit([](const auto& it) { return !it.holders.empty(); }, *job.generation);
+          std::visit([](const auto& it) { return !it.helpers.holders.words.empty(); }, *job.generation);
       const bool reads_silently = job.has_media || may_fetch || !traits_.fields.progress;
       return is_whole(*job.generation) || job.asks_whole || (reads_silently && !job.was_heard);
     });
@@ -278,7 +278,7 @@ class EngineJobs::Impl {
     if (info_ && info_->has_states && is_worth_reading_ahead(*job)) { job->chat_body = body; }
     auto request = generation_request(*job, std::move(body), traits_.dialect);
     if (!request) { co_return end(*job, request.error()); }
-    if (info_ && info_->has_states) { request->headers.emplace_back(state_header(*job)); }
+    add_context(*job, *request);
     auto exchange =
         has_siblings(*job, traits_.sharing)
             ? shared_.stream(job, std::move(*request), std::move(on_event), traits_.sharing)
@@ -431,6 +431,26 @@ class EngineJobs::Impl {
     }
   }
 
+  /// Tells the bundled engine whose job it is. Keeps the owners apart in another server's cache, as
+  /// far as that server has a field for it.
+  void add_context(const Job& job, net::HttpRequest& request) {
+    prompt::JobContext context = context_of(*job.generation);
+    if (!info_ || info_->has_foreign_cache) {
+      const prompt::Custody custody = std::exchange(context.custody, prompt::JobContext().custody);
+      const openai::ServerKind kind = traits_.dialect.kind;
+      if (kind == openai::ServerKind::Vllm && !may_match(custody, {})) {
+        const std::string salt = '"' + std::to_string(custody.owner) + '"';
+        request.body = openai::MemberEdit().set("cache_salt", salt).apply(request.body);
+      } else if (kind == openai::ServerKind::Llama && !is_whole(*job.generation) &&
+                 !foreign_cache_.admit(custody)) {
+        request.body = openai::MemberEdit().set("cache_prompt", "false").apply(request.body);
+      }
+    }
+    if (std::string header = to_header(context); !header.empty()) {
+      request.headers.emplace_back(prompt::kContextHeader, std::move(header));
+    }
+  }
+
   static bool is_worth_reading_ahead(const Job& job) {
     const prompt::ChatGeneration* const chat = chat_of(job);
     return may_be_truncated(job) && !job.has_media &&
@@ -451,8 +471,9 @@ class EngineJobs::Impl {
     if (cut.dropped == 0 || !info_) { co_return; }
     net::HttpRequest request{.method = "POST", .target = "/v1/chat/completions"};
     request.body = next.body(cut);
-    request.headers.emplace_back(state_header(*job));
-    request.headers.emplace_back("Murmur-Ahead", "1");
+    const prompt::JobContext ahead{.custody = context_of(*job->generation).custody,
+                                   .is_ahead = true};
+    request.headers.emplace_back(prompt::kContextHeader, to_header(ahead));
     std::ignore = co_await asking.client().fetch(std::move(request), kWholeBytesMax);
   }
 
@@ -562,6 +583,7 @@ class EngineJobs::Impl {
   std::map<JobId, JobPtr> jobs_;    // running; at most as many as slots
   std::optional<EngineInfo> info_;  // empty unless the engine is ready
   ServerTraits traits_;
+  prompt::OpenCache foreign_cache_;
   std::optional<std::uint32_t> template_tokens_;
   ClientGroup beside_;  // requests that are not jobs
   EngineQueries queries_;

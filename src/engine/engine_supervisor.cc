@@ -378,6 +378,7 @@ class EngineSupervisor::Impl {
     if (!child_) { co_return Error{why_it_ended()}; }  // stop() has come meanwhile
     if (gpu_ && info->gpu_share > 0) { info->gpu = gpu_->name; }
     info->process = child_->pid();
+    if (stock_) { info->has_foreign_cache = true; }
     info->chats = model_.pooling == Pooling::None && !model_.is_reranker;
     info->context_is_automatic = config_.context_may_grow;
     const bool is_whole = !stock_ && !config_.is_split();

@@ -110,6 +110,7 @@ Result<EngineInfo> parse_info(std::string_view models_json, std::string_view pro
   if (const json::value& percent = at(props, "gpu_percent"); !percent.is_null()) {
     info.gpu_share = static_cast<double>(number(percent)) / 100;
   }
+  info.has_foreign_cache = at(props, "has_store") != true;
   info.props = props_json;
   if (info.model.empty() || info.context_tokens == 0) {
     return Error{"the engine does not report its model's name and context size"};

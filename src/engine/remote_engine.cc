@@ -72,13 +72,21 @@ class RemoteEngine::Impl {
  private:
   using Found = Result<RemoteServer>;
 
+  asio::awaitable<Found> find() {
+    Found found = co_await discover(client_, config_.options);
+    if (!found) { co_return found; }
+    const bool is_home = co_await net::is_at_home(config_.url.endpoint);
+    if (!is_home) { found->info.place.is_outside = true; }
+    co_return found;
+  }
+
   asio::awaitable<Found> find_loaded() {
     const auto began = Clock::now();
     auto awaited_until = began;
     Duration pause = kRetryFirst;
     std::string told;
     while (true) {
-      auto found = co_await discover(client_, config_.options);
+      auto found = co_await find();
       if (found || found.error().kind == Error::Kind::Failed || stopping_) { co_return found; }
       const bool loads = found.error().kind == Error::Kind::Busy;
       bool may_come = loads;
@@ -157,7 +165,7 @@ class RemoteEngine::Impl {
       co_await wait(pause);
       pause = next_pause(pause, kRetryFirst, kRetryMax);
       if (stopping_) { co_return; }
-      auto found = co_await discover(client_, config_.options);
+      auto found = co_await find();
       if (stopping_) { co_return; }
       if (found) {
         take(std::move(*found));

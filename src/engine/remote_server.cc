@@ -94,6 +94,7 @@ class Discovery {
   asio::awaitable<Result<RemoteServer>> run() {
     auto chosen = co_await find_model();
     if (!chosen) { co_return chosen.error(); }
+    found_.info.has_foreign_cache = true;
     found_.info.model = chosen->id;
     found_.info.parameters = chosen->parameters;
     found_.info.context_tokens = chosen->context_tokens;
@@ -232,6 +233,9 @@ class Discovery {
     found_.traits.thinking.switches = shown && found_.traits.dialect.may_think &&
                                       shown->body.find("capabilities") != std::string::npos;
     found_.info.sees = shown && lists_vision(shown->body);
+    // Ollama passes the requests for such a model on to its cloud.
+    found_.info.place.is_outside =
+        shown && JsonReader(shown->body, kLimits).root().child("remote_host").is_text();
     const auto loaded = co_await get(client_, "/api/ps");
     JsonReader reader(body_of(loaded), kLimits);
     found_.info.context_tokens =

@@ -6,6 +6,7 @@
 #include <random>
 #include <vector>
 
+#include "base/numbers.h"
 #include "platform/files.h"
 
 namespace murmur::engine {
@@ -39,8 +40,20 @@ std::vector<StateFile> files_in(const std::string& folder) {
   return files;
 }
 
-std::string stamp_file(const std::string& folder, Erasure erasure) {
-  return folder + (erasure == Erasure::All ? "/erased-all" : "/erased-members");
+constexpr std::string_view kErased = "erased-";
+
+/// A full disk may refuse even an empty file, so this prefers to rename a node's spare one.
+bool leave_note(const std::string& folder, const std::string& note) {
+  std::error_code error;
+  for (const fs::directory_entry& part : fs::directory_iterator(folder, error)) {
+    const std::string spare = part.path().string() + kSpareNote;
+    fs::last_write_time(spare, fs::file_time_type::clock::now(), error);
+    fs::rename(spare, note, error);
+    if (error) { continue; }
+    make_empty_file(spare);
+    return true;
+  }
+  return make_empty_file(note);
 }
 
 Result<void> remove_whole(const fs::path& path) {
@@ -61,30 +74,53 @@ Result<void> keep_chats(const std::string& folder, bool keeps) {
   return keeps ? make_private_folders(folder + kKeptStates) : remove_whole(folder + kKeptStates);
 }
 
+bool make_empty_file(const std::string& path) {
+  return bool(platform::File::open(path, platform::File::kWrite | platform::File::kCreate));
+}
+
 Result<void> erase_states(const std::string& folder, Erasure erasure) {
   if (!platform::status_of(folder)) { return {}; }
   Result<void> removed;
   for (const StateFile& it : files_in(folder)) {
-    if (erasure == Erasure::OfMembers && it.path.extension() == kOwnState) { continue; }
+    const std::string stem = it.path.stem().string();
+    const auto sources = prompt::Sources::from_text(stem.substr(stem.rfind('-') + 1));
+    if (erasure && !sources.may_have(*erasure)) { continue; }
     if (const Result<void> one = remove_whole(it.path); !one) { removed = one; }
   }
-  // It comes last, because a full disk has room for it only now.
-  const Result<void> stamped =
-      write_private_file(stamp_file(folder, erasure), std::to_string(std::random_device()()));
-  return removed ? stamped : removed;
+  const std::string note = folder + '/' + std::string(kErased) +
+                           (erasure ? std::to_string(*erasure) : "all") + '-' +
+                           std::to_string(std::random_device()());
+  if (!leave_note(folder, note)) {
+    return Error{"cannot write to " + folder + ", so running models keep their chats in memory; " +
+                 "restart Murmur to erase those"};
+  }
+  return removed;
 }
 
-std::string last_erasure(const std::string& folder, Erasure erasure) {
-  constexpr std::size_t kBytesMax = 64;
-  if (folder.empty()) { return ""; }
-  const Result<std::string> stamp = read_file(stamp_file(folder, erasure), kBytesMax);
-  return stamp ? *stamp : "";
+std::map<std::string, Erasure> recent_erasures(const std::string& folder) {
+  std::map<std::string, Erasure> erasures;
+  std::error_code none;
+  for (const fs::directory_entry& it : fs::directory_iterator(folder, none)) {
+    const std::string name = it.path().filename().string();
+    if (!name.starts_with(kErased)) { continue; }
+    std::string_view what = std::string_view(name).substr(kErased.size());
+    erasures[name] = take_leading<prompt::Source>(what);
+  }
+  return erasures;
 }
 
 void delete_old_states(const std::string& folder) {
   for (const StateFile& it : files_in(folder)) {
     // A clock that was set back must not make a file stay for years.
     if (std::chrono::abs(it.age) > std::chrono::days(30)) { (void)remove_whole(it.path); }
+  }
+  for (const auto& [name, erasure] : recent_erasures(folder)) {
+    const fs::path note = fs::path(folder) / name;
+    std::error_code gone;
+    const auto written = fs::last_write_time(note, gone);
+    if (!gone && written + std::chrono::minutes(10) < fs::file_time_type::clock::now()) {
+      (void)remove_whole(note);
+    }
   }
 }
 

@@ -1,20 +1,27 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
+#include "answers/prompt/custody.h"
 #include "base/result.h"
 
 // The folder `states` of a data folder, which all engines and nodes with that data folder share.
 //
 //   kept/           exists while the owner keeps chats; its files outlast the node
 //   murmur-XXXXXX/  one node's files, encrypted with a key that it has only in memory
-//   erased-all, erased-members   change with each erasure, so that running engines follow
+//   erased-WHAT-N   an empty file for each recent erasure, so that running engines follow
+//
+// The name of a state's file ends with its sources, so that it can be erased without its engine.
 namespace murmur::engine {
 
 inline constexpr const char* kStatesFolder = "/states";
 inline constexpr const char* kKeptStates = "/kept";
+/// An empty file in a node's own folder, which becomes the note of the next erasure.
+inline constexpr const char* kSpareNote = "/spare";
 // The ends of the files' names, for this node's users and for those of other members.
 inline constexpr std::string_view kOwnState = ".own";
 inline constexpr std::string_view kMembersState = ".member";
@@ -31,13 +38,17 @@ struct StatePlace {
 /// Switching it off deletes what was kept.
 [[nodiscard]] Result<void> keep_chats(const std::string& folder, bool keeps);
 
-enum class Erasure : std::uint8_t { All, OfMembers };
-/// Deletes the files. Running engines drop the rest within a second, and use none of it meanwhile.
-[[nodiscard]] Result<void> erase_states(const std::string& folder, Erasure erasure);
-/// Returns a text that differs after each erase_states().
-[[nodiscard]] std::string last_erasure(const std::string& folder, Erasure erasure);
+bool make_empty_file(const std::string& path);
 
-/// Deletes the files that were not used for 30 days.
+/// The source whose states are erased; empty: all states are.
+using Erasure = std::optional<prompt::Source>;
+/// Deletes the files. Running engines drop the rest within a second, and use none of it meanwhile.
+/// Needs no room on the disk.
+[[nodiscard]] Result<void> erase_states(const std::string& folder, Erasure erasure);
+/// Returns the erasures of the last minutes, each under a name of its own.
+[[nodiscard]] std::map<std::string, Erasure> recent_erasures(const std::string& folder);
+
+/// Deletes the files that were not used for 30 days, and old notes of erasures.
 void delete_old_states(const std::string& folder);
 /// Deletes the least recently used files, until one of `bytes` fits the quota and leaves the disk
 /// its reserve. Returns false, and deletes none, if that would take files that are younger.

@@ -64,5 +64,22 @@ TEST_F(StateFolder, FilesStayForThirtyDaysAlsoIfTheClockWasWrong) {
   EXPECT_EQ(names(), (Names{"notes.txt", "young.own"}));
 }
 
+TEST_F(StateFolder, AnErasureTakesTheFilesOfItsSourceAndThoseThatNameNone) {
+  const auto name_with = [](prompt::Source source) {
+    prompt::Sources sources;
+    sources.add(source);
+    return "a-" + sources.to_text() + ".own";
+  };
+  for (const std::string& it : {name_with(1), name_with(2), std::string("a-b.own")}) { put(it, {}); }
+  EXPECT_TRUE(erase_states(folder_.path(), 1));
+  EXPECT_EQ(names(), Names{name_with(2)});
+  EXPECT_TRUE(erase_states(folder_.path(), std::nullopt));
+  EXPECT_EQ(names(), Names{});
+  delete_old_states(folder_.path());
+  std::set<Erasure> noted;
+  for (const auto& [name, erasure] : recent_erasures(folder_.path())) { noted.insert(erasure); }
+  EXPECT_EQ(noted, (std::set<Erasure>{std::nullopt, 1}));
+}
+
 }  // namespace
 }  // namespace murmur::engine

@@ -70,9 +70,8 @@ Presence presence_of(const PeerTable& peers, NodeId peer, Instant now) {
 
 /// Returns whether the run would have asked the best member of all.
 bool wants_best_member(const moa::Plan& plan) {
-  const bool stays_here = plan.documents && plan.documents->stay_here;
   if (plan.needs_sight) { return false; }
-  return plan.strategy.chooses_members && plan.layers > 0 && plan.fan_out > 0 && !stays_here;
+  return plan.strategy.chooses_members && plan.layers > 0 && plan.fan_out > 0;
 }
 
 }  // namespace

@@ -364,7 +364,7 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   const AttemptOfRun owner{active.id, start.attempt};
   prompt::ChatGeneration chat{task.prompt, task.sampling,
                               task.gate && active.form ? active.form : task.form};
-  chat.sampling.may_share = allows_partners(active.run.plan());
+  chat.custody = active.run.plan().custody;
   queueing::Demand demand = active.reserved;
   demand.client = client_for_turns(active.run.plan());
   auto offered =
@@ -374,7 +374,8 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
                                             demand, line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
-    if (!active.run.plan().background) { note_reader(node_, node_.self.id, task); }
+    const moa::Plan& plan = active.run.plan();
+    if (!plan.background) { note_reader(node_, node_.self.id, task, plan.custody); }
     return;
   }
   end_at_once(now, active, start.attempt, {.failure = std::get<Failure>(std::move(offered))});
@@ -392,7 +393,10 @@ void ActiveRuns::end_at_once(Instant now, ActiveRun& active, moa::AttemptId atte
 void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttempt& start,
                           Effects& out) {
   // A run keeps its list of writers for a while, and one of them may have gone since.
-  if (node_.peers.find(start.state->node) != start.state->proposer) {
+  const std::string& member = start.state->node;
+  const bool is_trusted = node_.peers.find(member) == start.state->proposer;
+  prompt::Custody custody = active.run.plan().custody;
+  if (!may_get(custody, {prompt::Recipient::Role::Member, member, is_trusted})) {
     return end_at_once(now, active, start.attempt,
                        {moa::ProposalOutcome::PeerFailed, say("peer_takes_no_proposals")});
   }
@@ -407,25 +411,25 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
       call,
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});
   active.attempts.emplace(start.attempt, call);
-  if (!is_background && !gives_way) { note_reader(node_, start.state->proposer, task); }
-  prompt::Sampling sampling = task.sampling;
-  // The peer does not know whom this node's owner has excluded. One that was named by hand, whose
-  // engine is not known, may belong to another cluster.
-  sampling.may_share = allows_partners(active.run.plan()) && node_.shares_with_all &&
-                       task.member && task.member->runs_own_engine;
+  if (!is_background && !gives_way) { note_reader(node_, start.state->proposer, task, custody); }
+  // A peer that was named by hand, whose engine is not known, may belong to another cluster.
+  if (!task.member || !task.member->runs_own_engine) {
+    custody.audience = prompt::Audience::Members;
+  }
   out.actions.emplace_back(
       AskPeer{call,
               start.state->proposer,
               {.run = active.id,
                .layer = task.depth,
                .prompt = task.prompt,
-               .sampling = std::move(sampling),
+               .sampling = task.sampling,
                .time_left = start.time_left,
                .live = is_shown || task.live || active.run.plan().trace == moa::TraceLevel::Stream,
                .is_answer = is_shown,
                .form = is_shown && active.form ? active.form : task.form,
                .is_background = is_background || gives_way,
-               .client = client_for_turns(active.run.plan())}});
+               .client = client_for_turns(active.run.plan()),
+               .custody = node_.sharing.hand_over(custody, node_.self.name, member)}});
 }
 
 void ActiveRuns::stop(Instant now, ActiveRun& active, const moa::StopAttempt& stop, Effects& out) {

@@ -30,7 +30,8 @@ bool is_other_share(std::uint32_t told, std::uint32_t measured) {
 auto facts(const NodeMeta& meta) {
   return std::tie(meta.version, meta.peer_url, meta.public_key, meta.model, meta.model_hash,
                   meta.features, meta.parameters, meta.offered_mebibytes, meta.context_tokens,
-                  meta.slots, meta.load, meta.weights_hash, meta.lacks_tools, meta.guessing);
+                  meta.slots, meta.load, meta.weights_hash, meta.lacks_tools, meta.guessing,
+                  meta.is_outside);
 }
 
 /// Returns the larger relative change of the memory that is offered and of that which is missing.
@@ -217,6 +218,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.weights_hash = engine.weights_hash;
   wanted_.lacks_tools = engine.lacks_tools;
   wanted_.guessing = engine.guessing;
+  wanted_.is_outside = engine.place.is_outside;
   wanted_.parameters = engine.parameters;
   wanted_.offered_mebibytes = engine.offered_mebibytes;
   wanted_.context_tokens = engine.context_tokens;

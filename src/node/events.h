@@ -126,6 +126,7 @@ struct EngineReady {
   bool lacks_tools = false;
   std::string weights_hash = {};  ///< see membership::NodeMeta
   membership::Guessing guessing = {};
+  prompt::ModelPlace place = {};
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too. It may come before any EngineReady.
@@ -172,7 +173,7 @@ struct ClusterEntered {
   std::string version;     ///< of murmur
   membership::DeviceFacts device = {};
   membership::NameBook names = {};          ///< Membership::names() of the last run
-  membership::NameBook audience_keys = {};  ///< Audience::keys() of the last run
+  membership::NameBook audience_keys = {};  ///< Sharing::keys() of the last run
   bool accepts_bulk = false;                ///< announced as membership::kAcceptsBulk
 };
 /// The memory that this node lends has changed. May come before ClusterEntered.

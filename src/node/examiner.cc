@@ -22,6 +22,14 @@ std::vector<moa::Source> sources_of(const std::vector<moa::Member>& members) {
   return sources;
 }
 
+std::vector<moa::Member> examinees_of(const NodeParts& node, Instant now) {
+  std::vector<moa::Member> members = node.members.examinees(now);
+  if (!may_examine_own_model(node)) {
+    std::erase_if(members, [](const moa::Member& it) { return it.own; });
+  }
+  return members;
+}
+
 /// Returns whether a text was cut in its thoughts. Most servers keep those out of the text.
 bool is_cut_in_thoughts(std::string_view text, const prompt::GenerationEnd& end) {
   text = trimmed(text);
@@ -76,7 +84,7 @@ void Examiner::settle(Instant now, Effects& out) {
 }
 
 void Examiner::look(Instant now, Effects& out) {
-  const std::vector<moa::Member> members = node_.members.examinees(now);
+  const std::vector<moa::Member> members = examinees_of(node_, now);
   const moa::Reliability& reliability = node_.members.reliability();
   Situation situation{sources_of(members), reliability.recorded(), node_.members.scripts().size()};
   if (situation == done_with_) { return; }
@@ -157,13 +165,15 @@ void Examiner::ask(Instant now, const moa::Member& member, moa::ThinkingTrial tu
   if (member.own) { return ask_own_model(now, std::move(open), {prompt, sampling}, out); }
   const CallId call = node_.call_ids.next();
   open.work = call;
+  const prompt::Custody nobodys{.asker = prompt::Asker::Member, .may_leave_home = true};
   out.actions.emplace_back(AskPeer{call,
                                    member.node,
                                    {.run = RunId{node_.rng.next()},
                                     .prompt = prompt,
                                     .sampling = sampling,
                                     .time_left = kExam.answer_time,
-                                    .is_spare = true}});
+                                    .is_spare = true,
+                                    .custody = nobodys}});
   open_.emplace(member.node, std::move(open));
 }
 
@@ -246,11 +256,12 @@ void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
 }
 
 std::vector<moa::Source> Examiner::examinees(Instant now) const {
-  return sources_of(node_.members.examinees(now));
+  return sources_of(examinees_of(node_, now));
 }
 
 ExamState Examiner::state_of(const moa::Source& member, std::vector<moa::Source> members) const {
-  if (!questions_) { return ExamState::Off; }
+  const bool is_spared = member.node.empty() && !may_examine_own_model(node_);
+  if (!questions_ || is_spared) { return ExamState::Off; }
   const auto index = static_cast<std::size_t>(std::ranges::find(members, member) - members.begin());
   if (index == members.size()) { members.push_back(member); }
   const bool is_over =

@@ -275,11 +275,12 @@ std::vector<JobOwner> JobDispatcher::start_waiting(Instant now, Effects& out) {
 
 void JobDispatcher::note_chat(const prompt::Generation& generation) {
   const auto* const chat = std::get_if<prompt::ChatGeneration>(&generation);
-  if (chat == nullptr || !chat->sampling.may_share || chat->is_background ||
-      chat->prompt.proposals) {
+  if (chat == nullptr || !may_get(chat->custody, {prompt::Recipient::Role::Helper}) ||
+      chat->is_background || chat->prompt.proposals) {
     return;
   }
-  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*chat->prompt.conversation);
+  const std::vector<prompt::ChatKey> keys =
+      prompt::chat_keys(*chat->prompt.conversation, chat->custody);
   for (const prompt::ChatKey& it : keys) { std::erase(shared_chats_, it.hash); }
   if (!keys.empty()) { shared_chats_.push_back(keys.back().hash); }
   if (shared_chats_.size() > wire::kAnnouncedChatsMax) {

@@ -28,8 +28,9 @@ prompt::GenerationEnd completed(prompt::GenerationEnd end, const prompt::Timings
 
 NodeCore::NodeCore(Setup setup)
     : self_(setup.self),
-      audience_(std::move(setup.audience)),
-      peers_(setup.self.id, audience_.among(std::move(setup.peers))),
+      sharing_(std::move(setup.sharing)),
+      asks_for_exam_(setup.asks_for_exam),
+      peers_(setup.self.id, sharing_.among(std::move(setup.peers))),
       dispatcher_(setup.queue_limits, setup.slots),
       rng_(setup.seed),
       records_(setup.records),
@@ -43,8 +44,8 @@ NodeCore::NodeCore(Setup setup)
 }
 
 NodeParts NodeCore::parts() {
-  return {self_,     engine_,         peers_,    members_,  dispatcher_,       rng_,
-          reranker_, reading_memory_, disputes_, call_ids_, !audience_.names()};
+  return {self_,     engine_,         peers_,    members_,  dispatcher_, rng_,
+          reranker_, reading_memory_, disputes_, call_ids_, sharing_,    asks_for_exam_};
 }
 
 void NodeCore::step(Instant now, const Input& input, Effects& out) {

@@ -15,7 +15,6 @@
 #include "base/say.h"
 #include "base/time.h"
 #include "node/active_runs.h"
-#include "node/audience.h"
 #include "node/cluster_state.h"
 #include "node/events.h"
 #include "node/exam_answers.h"
@@ -24,6 +23,7 @@
 #include "node/known_members.h"
 #include "node/peer_table.h"
 #include "node/queueing/job_queue.h"
+#include "node/sharing.h"
 
 namespace murmur::node {
 
@@ -41,7 +41,8 @@ struct Setup {
   moa::ExamQuestions exam = nullptr;  ///< null: it examines nobody
   bool takes_exams = true;            ///< of other nodes
   bool own_work_only = false;         ///< it refuses every request of a peer, and announces that
-  Audience audience = {};
+  Sharing sharing = Sharing();
+  bool asks_for_exam = false;  ///< also of its own model, if that is a server outside the home
 };
 
 /// One node as a deterministic state machine: queue, runs, peers, cluster. Its input is facts and
@@ -74,7 +75,7 @@ class NodeCore {
   /// Returns why the node has no model for the time being (EngineLost::is_lasting), or null.
   [[nodiscard]] const Sentence* why_no_model() const { return dispatcher_.lasting_loss(); }
   [[nodiscard]] const PeerTable& peers() const { return peers_; }
-  [[nodiscard]] const Audience& audience() const { return audience_; }
+  [[nodiscard]] const Sharing& sharing() const { return sharing_; }
   [[nodiscard]] bool own_work_only() const { return own_work_only_; }
   [[nodiscard]] std::size_t runs_active() const { return runs_.size(); }
   /// Returns null before ClusterEntered.
@@ -145,6 +146,8 @@ class NodeCore {
   void use_spare_time(Instant now, Effects& out);
 
   void fail(RequestId request, Failure failure, Effects& out);
+  /// Fails a request whose text must not go where the own model is, and returns whether it did.
+  [[nodiscard]] bool is_refused(RequestId request, const prompt::Custody& text, Effects& out);
   /// Notes which job answers a request, or tells it why there is none.
   void await(RequestId request, std::variant<JobId, Failure> job, Effects& out);
 
@@ -158,7 +161,8 @@ class NodeCore {
   [[nodiscard]] SelfReport self_report(Instant now) const;
 
   Identity self_;
-  Audience audience_;
+  Sharing sharing_;
+  bool asks_for_exam_;
   PeerTable peers_;
   JobDispatcher dispatcher_;
   Rng rng_;

@@ -34,8 +34,8 @@ void NodeCore::on(Instant now, const ClusterEntered& input, Effects& /*out*/) {
   const auto slots = static_cast<std::uint32_t>(dispatcher_.queue().slots());
   cluster_ = std::make_unique<ClusterState>(now, input, rng_.next(), slots, own_work_only_,
                                             *records_, *signatures_);
-  audience_.learn(input.audience_keys);
-  audience_.learn(input.names);
+  sharing_.learn(input.audience_keys);
+  sharing_.learn(input.names);
 }
 
 void NodeCore::on(Instant now, const ClusterMoved& input, Effects& out) {
@@ -62,7 +62,7 @@ void NodeCore::on(Instant now, const GossipHeard& input, Effects& out) {
   const membership::NameBook& names = cluster_->membership().names();
   const std::uint64_t changes_before = names.changes();
   const std::vector<PeerChange> changes = cluster_->hear(now, input.fact, out);
-  if (names.changes() != changes_before) { audience_.learn(names); }
+  if (names.changes() != changes_before) { sharing_.learn(names); }
   handle(now, changes, out);
   if (const auto* const removed = std::get_if<membership::MemberRemoved>(&input.fact)) {
     runs_.forget_member(removed->name);
@@ -82,8 +82,7 @@ void NodeCore::handle(Instant now, const std::vector<PeerChange>& changes, Effec
 void NodeCore::handle(Instant now, const PeerCame& change, Effects& out) {
   const membership::Record& record = *change.record;
   const membership::NodeMeta& meta = meta_of(record);
-  if (meta.has_feature(membership::kOwnWorkOnly) ||
-      !audience_.includes(record.name, meta.public_key)) {
+  if (meta.has_feature(membership::kOwnWorkOnly) || !sharing_.trusts(record.name, meta)) {
     handle(now, PeerWent{record.name, say("peer_takes_no_proposals")}, out);
     return runs_.forget_member(record.name);  // it is not away, so no answer should miss it
   }
@@ -148,7 +147,7 @@ SelfReport NodeCore::self_report(Instant now) const {
           .own_share = dispatcher_.queue().own_load(now),
           .load = load(now),
           .memory = memory_,
-          .chats = audience().names() ? std::vector<std::uint32_t>() : dispatcher_.shared_chats()};
+          .chats = sharing().names() ? std::vector<std::uint32_t>() : dispatcher_.shared_chats()};
 }
 
 namespace {
@@ -164,15 +163,23 @@ void NodeCore::fail(RequestId request, Failure failure, Effects& out) {
   out.actions.push_back(ReplyEnd{request, std::move(failure)});
 }
 
+bool NodeCore::is_refused(RequestId request, const prompt::Custody& text, Effects& out) {
+  const std::optional<Failure> refusal = refusal_at(engine_.place, engine_.model, text);
+  if (refusal) { fail(request, *refusal, out); }
+  return refusal.has_value();
+}
+
 void NodeCore::on(Instant now, const PromptSubmitted& input, Effects& out) {
   const prompt::ConversationPtr& conversation = input.chat.prompt.conversation;
   MURMUR_ASSERT(conversation && !conversation->empty());
   if (draining_) { return fail(input.request, kDraining, out); }
+  if (is_refused(input.request, input.plan.custody, out)) { return; }
   runs_.start(now, input, out);
 }
 
 void NodeCore::on(Instant now, const PlainSubmitted& input, Effects& out) {
   if (draining_) { return fail(input.request, kDraining, out); }
+  if (is_refused(input.request, input.generation.custody, out)) { return; }
   const AnswerOfRequest answer{input.request};
   const auto job_class =
       input.generation.is_for_member ? queueing::JobClass::Aggregate : queueing::JobClass::Local;
@@ -189,10 +196,12 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   }
   if (draining_) { return fail(input.request, kDraining, out); }
   const wire::Propose& propose = input.propose;
-  if (propose.is_spare && !takes_exams_) {
-    return fail(input.request, {FailureKind::EngineUnavailable, "it runs with --no-exam"}, out);
+  if (propose.is_spare && !(takes_exams_ && may_examine_own_model(parts()))) {
+    return fail(input.request, {FailureKind::EngineUnavailable, "it takes no exam"}, out);
   }
+  if (is_refused(input.request, propose.custody, out)) { return; }
   prompt::ChatGeneration chat{propose.prompt, propose.sampling, propose.form};
+  chat.custody = propose.custody;
   if (propose.is_spare) {
     if (const ExamAnswers::Kept* const kept = exam_answers_.find(chat)) {
       out.actions.emplace_back(ReplyPiece{input.request, {.text = kept->text}});

@@ -26,7 +26,7 @@ class ClusterNodeTest : public testing::Test {
  protected:
   ClusterNodeTest() { start({}); }
 
-  void start(std::vector<Identity> named, Audience audience = {}, bool own_work_only = false,
+  void start(std::vector<Identity> named, Sharing sharing = Sharing(), bool own_work_only = false,
              const ClusterEntered& entered = test::entered("attic", 1)) {
     core_ = std::make_unique<NodeCore>(node::Setup{.self = {NodeId{1}, "attic"},
                                                    .peers = directory_of(std::move(named)),
@@ -36,7 +36,7 @@ class ClusterNodeTest : public testing::Test {
                                                    .records = &records_,
                                                    .signatures = &signatures_,
                                                    .own_work_only = own_work_only,
-                                                   .audience = std::move(audience)});
+                                                   .sharing = std::move(sharing)});
     referee_ = test::Referee(1);  // a new core uses the same ids again
     referee_.engine_is(true);
     tell(entered);
@@ -454,7 +454,7 @@ TEST_F(ClusterNodeTest, ANodeThatWorksOnlyForItselfSaysSoAndRefusesEveryKindOfWo
 }
 
 TEST_F(ClusterNodeTest, OnlyItsAudienceBecomesItsPeers) {
-  start({{NodeId{2}, "garage"}, {NodeId{3}, "cloud"}}, Audience({"cellar", "garage", "nobody"}));
+  start({{NodeId{2}, "garage"}, {NodeId{3}, "cloud"}}, Sharing(Sharing::Names{"cellar", "garage", "nobody"}));
   meet("cellar", 2);
   meet("shed", 3);
   meet("cloud", 4);
@@ -462,13 +462,39 @@ TEST_F(ClusterNodeTest, OnlyItsAudienceBecomesItsPeers) {
   EXPECT_EQ(ask(8), (std::set<std::string>{"cellar", "garage"}));
 }
 
+TEST_F(ClusterNodeTest, AMemberWithAnotherProtocolGetsNoWorkUntilItIsUpgraded) {
+  membership::NodeMeta meta = test::meta_of(2);
+  for (const std::uint32_t protocol : {0U, membership::kProtocol + 1}) {
+    meta.protocol = protocol;
+    alive("cellar", 2, test::signed_meta("cellar", 2, meta));
+    EXPECT_EQ(core_->cluster()->peer_info("cellar")->meta->protocol, protocol);
+    EXPECT_EQ(core_->peers().size(), 0U);
+  }
+  meet("cellar", 2);
+  EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
+}
+
+TEST_F(ClusterNodeTest, AMemberWithAnOutsideServerIsAskedOnlyWithConsent) {
+  start({}, Sharing({}, {"shed"}));
+  const auto moves_out = [&](const std::string& name, unsigned char number) {
+    meet(name, number);
+    membership::NodeMeta meta = test::meta_of(number);
+    meta.is_outside = true;
+    alive(name, number, test::signed_meta(name, number, meta));
+  };
+  moves_out("cellar", 2);
+  moves_out("shed", 3);
+  EXPECT_EQ(ask(3), std::set<std::string>{"shed"});
+  EXPECT_TRUE(orders<AskPeer>().at(0).propose.custody.may_leave_home);
+}
+
 TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKey) {
-  start({}, Audience({"cellar"}));
+  start({}, Sharing(Sharing::Names{"cellar"}));
   meet("cellar", 2);
   tell(GossipHeard{membership::MemberRemoved{"cellar"}});  // any member can order this
   ClusterEntered again = test::entered("attic", 1);
-  again.audience_keys = core_->audience().keys();
-  start({}, Audience({"cellar"}), false, again);
+  again.audience_keys = core_->sharing().keys();
+  start({}, Sharing(Sharing::Names{"cellar"}), false, again);
   meet("cellar", 7);
   EXPECT_TRUE(core_->cluster()->peer_info("cellar")->genuine);
   EXPECT_EQ(core_->peers().size(), 0U);

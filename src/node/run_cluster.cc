@@ -16,27 +16,23 @@ std::uint64_t memory_key(NodeId member, const prompt::ChatKey& chat) {
 
 }  // namespace
 
-bool allows_partners(const moa::Plan& plan) {
-  const bool stays =
-      plan.documents && (plan.documents->stay_here || !plan.documents->supervisor.empty());
-  return plan.layers > 0 && plan.fan_out > 0 && !plan.background &&
-         !plan.strategy.name.starts_with("minion") && !stays;
-}
-
-void note_reader(const NodeParts& node, NodeId member, const moa::Task& task) {
+void note_reader(const NodeParts& node, NodeId member, const moa::Task& task,
+                 const prompt::Custody& custody) {
   if (task.prompt.proposals || task.purpose == moa::Purpose::Read) { return; }
-  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*task.prompt.conversation);
+  const std::vector<prompt::ChatKey> keys = prompt::chat_keys(*task.prompt.conversation, custody);
   if (!keys.empty()) { node.memory.read(memory_key(member, keys.back()), member); }
 }
 
 moa::Cluster::Cached RunCluster::cached_on(const moa::Member& member) {
   Cached cached;
   const std::vector<std::uint32_t> announced = node_.members.chats_of(member.node);
-  for (const prompt::ChatKey& it : prompt::chat_keys(asker_.run.conversation())) {
+  const prompt::Custody& custody = asker_.run.plan().custody;
+  const bool may_move = !node_.sharing.names() && !asker_.run.plan().background &&
+                        may_get(custody, {prompt::Recipient::Role::Helper, member.name});
+  for (const prompt::ChatKey& it : prompt::chat_keys(asker_.run.conversation(), custody)) {
     const bool is_announced = std::ranges::count(announced, it.hash) > 0;
     if (is_announced || node_.memory.last_read(memory_key(member.node, it))) {
-      cached = {it.tokens,
-                is_announced && node_.shares_with_all && allows_partners(asker_.run.plan())};
+      cached = {it.tokens, is_announced && may_move};
     }
   }
   return cached;
@@ -74,8 +70,7 @@ std::vector<moa::Member> RunCluster::members() {
           : node_.members.available(now_, other_jobs_(), asker_.run.asked().script, rng);
   const auto& documents = asker_.run.plan().documents;
   const bool needs_own_model =
-      own_model().is_needed ||
-      (documents && (documents->stay_here || asker_.run.plan().layers == 0));
+      own_model().is_needed || (documents && asker_.run.plan().layers == 0);
   wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
   if (documents) { needed.bits |= wire::Abilities::kForm | wire::Abilities::kFields; }
   std::erase_if(members, [&](const moa::Member& it) {

@@ -15,6 +15,7 @@
 #include "node/job_dispatcher.h"
 #include "node/known_members.h"
 #include "node/peer_table.h"
+#include "node/sharing.h"
 
 namespace murmur::node {
 
@@ -30,16 +31,21 @@ struct NodeParts {
   moa::ReadingMemory& memory;
   std::vector<moa::Dispute>& disputes;
   IdSequence<CallId>& call_ids;
-  bool shares_with_all = false;  ///< its owner has not limited who sees its prompts
+  const Sharing& sharing;
+  bool asks_for_exam = false;  ///< see Setup
 };
 
 /// How many calls are open to each peer, or how many jobs are at the node's own engine.
 using JobCounts = std::map<NodeId, std::size_t>;
 
-/// Returns whether members that a run has not asked may see its prompts, to help with them.
-[[nodiscard]] bool allows_partners(const moa::Plan& plan);
+/// Returns false if the own model is a server outside the home, which may charge for each question,
+/// and the owner has not asked for its exam.
+[[nodiscard]] inline bool may_examine_own_model(const NodeParts& node) {
+  return !node.engine.place.is_outside || node.asks_for_exam;
+}
 /// Notes that a member is asked to read a conversation.
-void note_reader(const NodeParts& node, NodeId member, const moa::Task& task);
+void note_reader(const NodeParts& node, NodeId member, const moa::Task& task,
+                 const prompt::Custody& custody);
 
 /// Shows one run the nodes that it may ask, at one moment.
 class RunCluster final : public moa::Cluster {

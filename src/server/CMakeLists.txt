@@ -1,5 +1,5 @@
 murmur_module(server MOSTLY_WAITS
-  DEPENDS base platform json version prompt wire language answers votes api crypto net jobs sheet
+  DEPENDS base platform json version membership prompt wire language answers votes api crypto net jobs sheet
   LIBRARIES Boost::headers Boost::json Threads::Threads
   TEST_DEPENDS peer
   TEST_LABELS unit net)

@@ -83,7 +83,7 @@ Tokens Guesser::continuation(const Tokens& read, const Tokens& window) const {
 }
 
 void Guesser::change_state(states::Store& store, const Tokens& window) {
-  constexpr states::Label kLabel{.is_background = true, .is_guessers = true};
+  static const states::Label kLabel{.is_background = true, .is_guessers = true};
   forget_guesses();
   states::Summary held{
       .tokens = Tokens(text_.begin(), text_.begin() + static_cast<std::ptrdiff_t>(read_)),

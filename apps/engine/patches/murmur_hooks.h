@@ -115,10 +115,10 @@ inline Hook<void()> check_download;
 inline Hook<common_json(const llama_vocab*, common_json&, const server_chat_params&, Files&,
                         common_chat_session&)>
     render_chat;
-/// Replaces format_prompt_rerank().
+/// Replaces the server's call of format_prompt_rerank(). The number is the request's own limit.
 inline Hook<server_tokens(const llama_model*, const llama_vocab*, mtmd_context*, const std::string&,
                           const std::string&, const Files&, const Files&,
-                          const mtmd_helper_init_opt&)>
+                          const mtmd_helper_init_opt&, int)>
     tokenize_pair;
 /// Replaces format_error_response(). The number is an `error_type`, which cannot be declared here.
 inline Hook<common_json(const std::string&, int)> format_error;

@@ -8,11 +8,15 @@
 
 struct common_params;
 
+namespace murmur {
+struct Job;  // what the node has said of a request; null for a task that generates no text
+}
+
 namespace murmur::hooks {
 
 /// A prompt of text alone, which is the first to get tokens into the server's next batch.
 struct PromptStep {
-  int task = 0;
+  const Job* job = nullptr;
   std::int32_t sequence = 0;
   const std::int32_t* tokens = nullptr;
   std::int32_t position = 0;  ///< the tokens before it are in the cache
@@ -29,6 +33,7 @@ struct WritingStep {
   bool is_repeatable = false;      ///< the same request must give the same text
   std::int32_t sequence = 0;
   std::int32_t position = 0;  ///< of the last token, which the step reads
+  const Job* job = nullptr;
 };
 
 /// The tokens that a recurrent state must be able to take back.
@@ -39,11 +44,9 @@ inline Hook<void(common_params&)> make_room;
 /// Returns the tokens that the step shall check.
 inline Hook<std::vector<std::int32_t>(WritingStep)> guess;
 /// Learns how many of a task's guesses were right.
-inline Hook<void(int, std::size_t)> note_hits;
+inline Hook<void(int, const Job*, std::size_t)> note_hits;
 /// Learns the server's context.
 inline Hook<void(llama_model*, llama_context*, const common_params&)> note_context;
-/// Learns the number of a new task, on the thread of its request.
-inline Hook<void(int)> note_task;
 /// Returns the position at which the batch ends, or 0 to leave that to the server.
 inline Hook<std::int32_t(const PromptStep&)> plan_step;
 

@@ -25,9 +25,10 @@ constexpr std::size_t kPartBytes = 1U << 20U;
 constexpr std::size_t kNumberBytes = 8;
 
 /// Returns a hash for each block, of that block and all before it. Ends before the first picture.
-std::string block_hashes(std::span<const std::int32_t> tokens) {
+/// The hashes differ for each API key.
+std::string block_hashes(std::span<const std::int32_t> tokens, const prompt::Custody& custody) {
   std::string hashes;
-  std::string last;
+  std::string last = custody.has_key ? std::to_string(custody.owner) : "";
   for (; tokens.size() >= kBlockTokens; tokens = tokens.subspan(kBlockTokens)) {
     for (const std::int32_t token : tokens.first(kBlockTokens)) {
       if (token < 0) { return hashes; }
@@ -88,7 +89,7 @@ std::vector<std::uint8_t> cut_back(const together::Model& model, const State& st
 
 /// A call to one member.
 struct Call {
-  Call(const Holders& holders, const std::string& ticket) : channel(holders.place, ticket) {}
+  Call(const prompt::Tickets& holders, const std::string& ticket) : channel(holders.place, ticket) {}
   ~Call() { channel.hang_up(); }  // so that `offer` ends
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
@@ -133,7 +134,7 @@ std::vector<std::uint8_t> download(const Channel& channel, double reading_s,
 
 }  // namespace
 
-StatePtr fetch(Slots& slots, const Summary& request, const Holders& holders,
+StatePtr fetch(Slots& slots, const Summary& request, const prompt::Tickets& holders,
                const std::function<bool()>& has_hung_up) {
   constexpr double kReadingMinS = 0.5;
   const std::size_t present = slots.present_for(request);
@@ -144,9 +145,10 @@ StatePtr fetch(Slots& slots, const Summary& request, const Holders& holders,
   };
   if (reading_s(request.tokens.size()) < kReadingMinS) { return nullptr; }
   const std::string hashes =
-      block_hashes(std::span(request.tokens).first(request.tokens.size() - 1));
+      block_hashes(std::span(request.tokens).first(request.tokens.size() - 1),
+                   request.label.custody);
   std::list<Call> calls;
-  for (const std::string& ticket : holders.tickets) {
+  for (const std::string& ticket : holders.words) {
     Call& call = calls.emplace_back(holders, ticket);
     call.offer = std::async(std::launch::async, [&channel = call.channel, &hashes, &slots] {
       const bool is_sent =
@@ -185,8 +187,9 @@ void give(Slots& slots, const Channel& channel) {
   Holding best;
   std::size_t tokens = 0;
   for (Holding& it : slots.holdings()) {
-    if (!it.summary.label.may_share || it.is_busy) { continue; }
-    const std::string own = block_hashes(it.summary.tokens);
+    const prompt::Custody& custody = it.summary.label.custody;
+    if (!may_get(custody, {prompt::Recipient::Role::Helper}) || it.is_busy) { continue; }
+    const std::string own = block_hashes(it.summary.tokens, custody);
     const auto same =
         static_cast<std::size_t>(std::ranges::mismatch(own, hashes).in1 - own.begin());
     const std::size_t usable = it.summary.usable(same / kHashBytes * kBlockTokens);

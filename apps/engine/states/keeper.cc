@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "../computing_routes.h"
-#include "../giving_way.h"
+#include "../job.h"
 #include "ahead.h"
 #include "base/encoding.h"
 #include "base/numbers.h"
@@ -23,16 +23,6 @@
 
 namespace murmur::states {
 namespace {
-
-/// A request to the server, for as long as it is open.
-struct Asked {
-  Label label;
-  std::int64_t used_at_s = unix_time_s();
-  Holders holders = {};
-  std::function<bool()> has_hung_up = {};
-  bool is_ahead = false;
-  StatePtr fetched = nullptr;
-};
 
 struct Keeper {
   engine::StatePlace place;
@@ -49,7 +39,6 @@ struct Keeper {
 
   std::mutex mutex;
   std::condition_variable stopped;
-  std::map<int, std::weak_ptr<Asked>> tasks;
   int open_requests = 0;
   std::chrono::steady_clock::time_point idle_since = std::chrono::steady_clock::now();
 };
@@ -59,16 +48,9 @@ Keeper& keeper() {
   return *one;
 }
 
-thread_local std::shared_ptr<Asked> asked_on_thread;
-
 std::vector<std::string> words_of(const std::string& text) {
   std::istringstream words(text);
   return {std::istream_iterator<std::string>(words), {}};
-}
-
-std::vector<std::string> header_words(const server_http_req& request, const std::string& name) {
-  const auto found = request.headers.find(name);
-  return words_of(found != request.headers.end() && keeper().is_private ? found->second : "");
 }
 
 std::string identity_of_file(const std::string& path) {
@@ -90,7 +72,7 @@ bool open_store(llama_model* weights, llama_context* context, const common_param
       llama_get_memory(context) == nullptr) {
     return false;
   }
-  it.is_private = is_for_node(params);
+  it.is_private = note_listener(params);
   it.is_off = params.cache_ram_mib == 0 && it.place.quota_bytes == 0;
   Slots::Setup setup{
       .model = {weights, context, common_context_params_to_llama(params)},
@@ -124,9 +106,20 @@ bool open_store(llama_model* weights, llama_context* context, const common_param
   return true;
 }
 
-Summary summary_of(const server_task& task, const Asked& asked) {
-  Summary it{
-      .tokens = {}, .label = asked.label, .read_at_s = unix_time_s(), .used_at_s = asked.used_at_s};
+/// A task without a Job, such as an embedding, leaves a state that matches nobody.
+Label label_of(const server_task& task) {
+  const Job* const job = task.params.job.get();
+  if (job == nullptr) { return {.is_background = true}; }
+  return {job->context.custody, job->context.is_background || task.is_child()};
+}
+
+Summary summary_of(const server_task& task) {
+  const std::int64_t used_at_s = task.params.job ? task.params.job->used_at_s : 0;
+  Summary it{.tokens = {},
+             .label = label_of(task),
+             .read_at_s = unix_time_s(),
+             .used_at_s = used_at_s > 0 ? used_at_s : unix_time_s()};
+  if (task.is_child()) { return it; }
   if (task.params.cache_prompt && !task.is_stateless()) { it.tokens = tokens_of(task.tokens); }
   // A template may write the opening of an answer differently once that is over.
   const auto& spans = task.params.message_spans.spans;
@@ -143,18 +136,19 @@ void follow_erasures() {
     it.guesser_remembers = !it.on_erasure();
   } else if (it.guesser_remembers && it.on_erasure()) {
     it.guesser_remembers = false;
-    it.slots->store().erase(engine::Erasure::OfMembers);  // it may have saved its text since
+    it.slots->store().erase(prompt::source_of(prompt::kOfMembers));  // it may have saved its text since
   }
 }
 
-void see_task(const server_task& task) {
+void see_task(const server_task& task, const server_http_req& request) {
   Keeper& it = keeper();
-  const std::shared_ptr<Asked> asked = asked_on_thread;
-  if (!it.slots && asked && asked->is_ahead) { throw std::invalid_argument("it has no store"); }
-  if (!it.slots || !asked) { return; }
+  Job* const job = task.params.job.get();
+  if (job == nullptr) { return; }
+  if (!it.slots && job->context.is_ahead) { throw std::invalid_argument("it has no store"); }
+  if (!it.slots) { return; }
   follow_erasures();
-  if (asked->is_ahead) {
-    Summary next = summary_of(task, *asked);
+  if (job->context.is_ahead) {
+    Summary next = summary_of(task);
     const std::int32_t question = task.params.message_spans.last_user_message_pos();
     if (question > 0 && !next.tokens.empty()) {
       next.tokens.resize(static_cast<std::size_t>(question));
@@ -164,35 +158,25 @@ void see_task(const server_task& task) {
     }
     throw std::invalid_argument("it is read later");
   }
-  if (!asked->holders.tickets.empty() && !it.is_off) {
-    asked->fetched = fetch(*it.slots, summary_of(task, *asked), asked->holders, asked->has_hung_up);
+  if (const prompt::Tickets& holders = job->context.helpers.holders;
+      !holders.words.empty() && !it.is_off) {
+    job->fetched = fetch(*it.slots, summary_of(task), holders, request.should_stop);
   }
-  const std::scoped_lock lock(it.mutex);
-  std::erase_if(it.tasks, [](const auto& other) { return other.second.expired(); });
-  it.tasks[task.id] = asked;
 }
 
-void change_prompt(hooks::Slot slot, const server_task* task) {
-  Keeper& it = keeper();
-  std::shared_ptr<Asked> asked;
-  if (const std::scoped_lock lock(it.mutex); task != nullptr && it.tasks.contains(task->id)) {
-    asked = it.tasks.at(task->id).lock();
-  }
-  // Nothing is known of a request that has just hung up, so it must not take a chat over.
-  if (!asked) { asked = std::make_shared<Asked>(Asked{.label = {.is_background = true}}); }
-  it.slots->change(slot, task != nullptr ? summary_of(*task, *asked) : Summary(),
-                   std::move(asked->fetched));
+void change_prompt(hooks::Slot slot, const server_task& task) {
+  Job* const job = task.is_child() ? nullptr : task.params.job.get();
+  keeper().slots->change(slot, summary_of(task), job != nullptr ? std::move(job->fetched) : nullptr);
 }
 
 void read_ahead(const Summary& prompt) {
-  asked_on_thread = std::make_shared<Asked>(Asked{prompt.label, prompt.used_at_s});
+  const auto job = std::make_shared<Job>(Job{{prompt.label.custody}, prompt.used_at_s});
   const std::function<bool()> should_stop = [] {
     const std::scoped_lock lock(keeper().mutex);
     return keeper().is_stopping || keeper().open_requests > 0;
   };
   const json body = {{"prompt", prompt.tokens}, {"n_predict", 0}, {"cache_prompt", true}};
-  keeper().complete({{}, {}, "/completion", "", body.dump(), {}, should_stop});
-  asked_on_thread = nullptr;
+  keeper().complete({{}, {}, "/completion", "", body.dump(), {}, should_stop, job});
 }
 
 void keep_house() {
@@ -220,28 +204,16 @@ void run_loop(const std::function<void()>& wake, const std::function<void()>& lo
   it.stopped.notify_all();
 }
 
-std::shared_ptr<Asked> open_request(const server_http_req& request) {
+/// Counts a request as open while the result lives.
+std::shared_ptr<void> open_request() {
   Keeper& it = keeper();
-  const auto asked = std::shared_ptr<Asked>(new Asked{.label = {}}, [&it](Asked* ended) {
-    delete ended;
-    const std::scoped_lock lock(it.mutex);
-    --it.open_requests;
-    it.idle_since = std::chrono::steady_clock::now();
-  });
-  for (const std::string& word : header_words(request, "Murmur-State")) {
-    if (word == "own") { asked->label.asker = prompt::Asker::Own; }
-    if (word == "keeping") { asked->label.asker = prompt::Asker::KeepingMember; }
-    if (word == "shared") { asked->label.may_share = true; }
-  }
-  asked->label.is_background = request.headers.contains("Murmur-Background");
-  asked->is_ahead = request.headers.contains("Murmur-Ahead");
-  if (const auto words = header_words(request, "Murmur-Holders"); !words.empty()) {
-    asked->holders = {from_base64(words[0]).value_or(""), {words.begin() + 1, words.end()}};
-    asked->has_hung_up = request.should_stop;
-  }
   const std::scoped_lock lock(it.mutex);
   ++it.open_requests;
-  return asked;
+  return {nullptr, [&it](void*) {
+            const std::scoped_lock ending(it.mutex);
+            --it.open_requests;
+            it.idle_since = std::chrono::steady_clock::now();
+          }};
 }
 
 /// Returns whether `words` were an order of the node's.
@@ -268,6 +240,9 @@ bool obey(const std::vector<std::string>& words) {
 void install_hooks() {
   hooks::open_store.set(open_store);
   hooks::see_task.set(see_task);
+  hooks::may_reuse.set([](int sequence, const server_task& task) {
+    return keeper().slots->may_serve(sequence, label_of(task));
+  });
   hooks::change_prompt.set(change_prompt);
   hooks::see_slots.set([](const std::vector<hooks::Slot>& slots) { keeper().slots->see(slots); });
   hooks::run_loop.set(run_loop);
@@ -291,12 +266,10 @@ void adapt(server_routes& routes) {
   keeper().complete = routes.post_completions;
   for (const auto route : kComputingRoutes) {
     routes.*route = [handler = std::move(routes.*route)](const server_http_req& request) {
-      const std::shared_ptr<Asked> asked = open_request(request);
-      asked_on_thread = asked;
-      const std::shared_ptr<void> end(nullptr, [](void*) { asked_on_thread = nullptr; });
+      const std::shared_ptr<void> open = open_request();
       server_http_res_ptr response = handler(request);
       if (response->is_stream()) {
-        response->next = [asked, next = std::move(response->next)](std::string& chunk) {
+        response->next = [open, next = std::move(response->next)](std::string& chunk) {
           return next(chunk);
         };
       }

@@ -4,13 +4,8 @@
 
 struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
 
-// Connects the store of states to llama.cpp's server. A node says more about a request in headers:
-//
-//   Murmur-State    own, member or keeping (a member that keeps chats); then `shared`, if it may be
-//   Murmur-Holders  the node's socket in base64, and tickets for the members that may have its
-//   state Murmur-Ahead    it gets no answer; its prompt is read up to the last question, once idle
-//
-// It also posts to /props: `save` before a stop, and `give SOCKET TICKET` when a member calls.
+// Connects the store of states to llama.cpp's server. A request's Job says whose its state is. The
+// node also posts to /props: `save` before a stop, and `give SOCKET TICKET` when a member calls.
 namespace murmur::states {
 
 class Store;

@@ -14,6 +14,14 @@ namespace murmur::states {
 
 using SteadyClock = std::chrono::steady_clock;
 
+namespace {
+
+bool is_same(const Summary& one, const Summary& other) {
+  return one.tokens == other.tokens && may_match(one.label.custody, other.label.custody);
+}
+
+}  // namespace
+
 Tokens tokens_of(const server_tokens& prompt) {
   Tokens tokens;
   while (tokens.size() < prompt.size()) {
@@ -33,24 +41,32 @@ Tokens tokens_of(const server_tokens& prompt) {
 Slots::Slots(Setup setup)
     : setup_(std::move(setup)),
       store_(setup_.memory_bytes, setup_.place, setup_.identity),
-      erasures_{last_erasure(setup_.place.folder, engine::Erasure::All),
-                last_erasure(setup_.place.folder, engine::Erasure::OfMembers)} {
+      erasures_(engine::recent_erasures(setup_.place.folder)) {
   if (setup_.is_forced) {
     store_.with_catalogue([](Catalogue& it) { it.speeds.token_s = 1; });
   }
 }
 
-void Slots::change(hooks::Slot slot, const Summary& request, StatePtr fetched) {
+void Slots::change(hooks::Slot slot, Summary request, StatePtr fetched) {
   const std::scoped_lock lock(mutex_);
   const Summary held = refresh(slot);
+  request.label.custody.sources =
+      store_.with_catalogue([&](Catalogue& it) { return it.sources_of(request, held); });
   const std::size_t present = held.usable_for(request);
   const bool is_longer = fetched && fetched->prompt.tokens.size() > present;
   const StatePtr better = is_longer ? std::move(fetched) : store_.take_for(request, present);
   save(slot, held, request);
   if (better) { restore(slot, *better); }
-  if (request.tokens.empty()) { clear(slot); }
-  contents_[slot.sequence] = {request, true};
+  if (request.tokens.empty() || (!better && !may_serve(slot.sequence, request.label))) {
+    clear(slot);
+  }
+  contents_[slot.sequence] = {std::move(request), true};
   seen_at_.reset();
+}
+
+bool Slots::may_serve(int slot, const Label& request) {
+  const std::scoped_lock lock(mutex_);
+  return may_match(contents_[slot].summary.label.custody, request.custody);
 }
 
 Summary Slots::refresh(hooks::Slot slot) {
@@ -179,18 +195,18 @@ StatePtr Slots::state_of(const Holding& holding) {
     const hooks::Slot slot = slots.at(static_cast<std::size_t>(holding.slot));
     if (!slot.is_idle) { return StatePtr(); }
     const Summary now = refresh(slot);
-    return now.tokens == holding.summary.tokens ? copy_of(slot, now) : nullptr;
+    return is_same(now, holding.summary) ? copy_of(slot, now) : nullptr;
   }));
   if (state) { return state; }
   for (const Holding& it : holdings()) {  // another request may just have taken the slot
-    if (it.id != 0 && it.summary.tokens == holding.summary.tokens) { return store_.load(it.id); }
+    if (it.id != 0 && is_same(it.summary, holding.summary)) { return store_.load(it.id); }
   }
   return nullptr;
 }
 
 void Slots::save_all() {
   follow_erasures();
-  if (!store_.may_write({.asker = prompt::Asker::Own})) { return; }
+  if (!store_.may_write({.custody = {.asker = prompt::Asker::Own}})) { return; }
   run_in_server(Errand([this](const std::vector<hooks::Slot>& slots) {
     for (const hooks::Slot& slot : slots) {
       const Summary it = refresh(slot);
@@ -205,11 +221,9 @@ void Slots::save_all() {
 bool Slots::follow_erasures() {
   const std::scoped_lock lock(mutex_);
   bool has_erased = false;
-  for (const auto erasure : {engine::Erasure::All, engine::Erasure::OfMembers}) {
-    const std::string stamp = last_erasure(setup_.place.folder, erasure);
-    if (std::exchange(erasures_.at(static_cast<std::size_t>(erasure)), stamp) == stamp) {
-      continue;
-    }
+  const auto followed = std::exchange(erasures_, engine::recent_erasures(setup_.place.folder));
+  for (const auto& [name, erasure] : erasures_) {
+    if (followed.contains(name)) { continue; }
     store_.erase(erasure);
     for (auto& [slot, it] : contents_) {
       it.is_erased = it.is_erased || is_erased_by(erasure, it.summary.label);

@@ -2,7 +2,6 @@
 
 #include <murmur_state_hooks.h>
 
-#include <array>
 #include <chrono>
 #include <functional>
 #include <future>
@@ -44,7 +43,9 @@ class Slots {
 
   /// Saves what `request` would overwrite, and loads the state that suits it best, which may be
   /// `fetched`. A request without tokens gets an empty slot.
-  void change(hooks::Slot slot, const Summary& request, StatePtr fetched);
+  void change(hooks::Slot slot, Summary request, StatePtr fetched);
+  /// Returns whether a request with this label may use what a slot holds.
+  [[nodiscard]] bool may_serve(int slot, const Label& request);
   void see(const std::vector<hooks::Slot>& slots);
   void wake_with(std::function<void()> wake) {
     const std::scoped_lock lock(mutex_);
@@ -91,7 +92,7 @@ class Slots {
   std::recursive_mutex mutex_;
   std::map<int, Content> contents_;
   std::vector<Errand> errands_;
-  std::array<std::string, 2> erasures_;
+  std::map<std::string, engine::Erasure> erasures_;  // that it has followed
   std::size_t tokens_seen_ = 0;
   std::optional<std::chrono::steady_clock::time_point> seen_at_;
 };

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "answers/prompt/job_context.h"
 #include "net/crypto/aes_gcm.h"
 #include "net/crypto/sha256.h"
 #include "platform/file.h"
@@ -79,12 +80,20 @@ class SealedStream {
   std::string out_;
 };
 
+bool pass_label(SealedStream& stream, Label& it) {
+  const std::string text = prompt::to_header({it.custody});
+  std::vector<char> custody(text.begin(), text.end());
+  if (!stream.pass(custody)) { return false; }
+  it.custody = prompt::context_from({custody.data(), custody.size()}).custody;
+  return stream.pass(it.is_background) && stream.pass(it.is_guessers);
+}
+
 bool pass_summary(SealedStream& stream, Summary& it) {
   bool has_checkpoints = it.checkpoints.has_value();
   if (!stream.pass(has_checkpoints)) { return false; }
   if (has_checkpoints && !it.checkpoints) { it.checkpoints.emplace(); }
   return (!it.checkpoints || stream.pass(*it.checkpoints)) && stream.pass(it.tokens) &&
-         stream.pass(it.question_end) && stream.pass(it.label) && stream.pass(it.bytes) &&
+         stream.pass(it.question_end) && pass_label(stream, it.label) && stream.pass(it.bytes) &&
          stream.pass(it.read_at_s) && stream.pass(it.used_at_s);
 }
 

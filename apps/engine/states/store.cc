@@ -19,7 +19,8 @@ namespace fs = std::filesystem;
 std::int64_t unix_time_s() { return std::chrono::system_clock::now().time_since_epoch() / 1s; }
 
 bool is_erased_by(engine::Erasure erasure, const Label& label) {
-  return erasure == engine::Erasure::All || label.asker != prompt::Asker::Own;
+  // A guesser does not know whose text it reads.
+  return !erasure || label.is_guessers || label.custody.sources.may_have(*erasure);
 }
 
 void note_speed(double& bytes_per_s, std::uint64_t bytes, Duration took) {
@@ -54,11 +55,13 @@ void Store::find_files(const std::string& folder, const std::string& secret) {
 }
 
 StateFile Store::new_file(const Label& label) const {
-  const bool stays = label.asker != prompt::Asker::Member && engine::keeps_chats(place_.folder);
+  const prompt::Asker asker = label.custody.asker;
+  const bool stays = asker != prompt::Asker::Member && engine::keeps_chats(place_.folder);
   const std::string folder = stays ? place_.folder + engine::kKeptStates : place_.scratch;
   if (place_.quota_bytes == 0 || !platform::status_of(folder)) { return {}; }
   std::string name = prefix_ + to_hex(crypto::random_key().bytes().substr(0, 12));
-  name += label.asker == prompt::Asker::Own ? engine::kOwnState : engine::kMembersState;
+  name += '-' + label.custody.sources.to_text();
+  name += asker == prompt::Asker::Own ? engine::kOwnState : engine::kMembersState;
   return {folder + "/" + name, stays ? "" : place_.key};
 }
 

@@ -16,11 +16,14 @@ struct ChatKey {
 };
 
 /// Returns a key for each question of a conversation, with all that precedes it. So the last key of
-/// one turn is among those of the next. Leaves out beginnings that are read in no time.
-[[nodiscard]] inline std::vector<ChatKey> chat_keys(const Conversation& conversation) {
+/// one turn is among those of the next. Leaves out beginnings that are read in no time. Each API
+/// key has keys of its own.
+[[nodiscard]] inline std::vector<ChatKey> chat_keys(const Conversation& conversation,
+                                                    const Custody& custody) {
   constexpr std::size_t kTokensMin = 128;
   std::vector<ChatKey> keys;
   TraceHash hash;
+  if (custody.has_key) { hash.add(custody.owner); }
   std::size_t tokens = 0;
   for (const Message& it : conversation) {
     hash.add(it.content);

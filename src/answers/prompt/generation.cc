@@ -91,4 +91,10 @@ double tokens_per_s(const Usage& usage, const Timings& timings) {
   return (usage.completion_tokens - 1) / to_seconds(timings.decode_time);
 }
 
+JobContext context_of(const Generation& generation) {
+  return std::visit(
+      [](const auto& it) { return JobContext{it.custody, it.helpers, it.is_background}; },
+      generation);
+}
+
 }  // namespace murmur::prompt

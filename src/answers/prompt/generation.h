@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "answers/prompt/job_context.h"
 #include "base/ids.h"
 #include "base/time.h"
 
@@ -89,9 +90,6 @@ struct Prompt {
 
 [[nodiscard]] std::size_t text_bytes(const Prompt& prompt);
 
-/// The device whose user has asked. It decides how long the prompt's state may stay on this one.
-enum class Asker : std::uint8_t { Own, Member, KeepingMember };
-
 /// How to choose the next token and when to stop. The engine's defaults apply to empty fields.
 struct Sampling {
   std::optional<std::uint32_t> max_tokens;
@@ -108,8 +106,6 @@ struct Sampling {
   std::uint32_t siblings = 1;
   /// The client has not chosen the temperature, so an engine may take its model's own sampling.
   bool is_default_temperature = false;
-  bool may_share = false;  ///< other members may see the prompt, to help read or guess
-  Asker asker = Asker::Own;
 };
 
 /// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
@@ -133,9 +129,8 @@ struct ChatGeneration {
   /// generation, and the `choices` answers are written one after the other.
   AnswerFormPtr form = nullptr;
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
-  std::string partners = {};   ///< tells the engine how to reach members that may help it read
-  std::string guessers = {};   ///< the same for those that may guess
-  std::string holders = {};    ///< and for those that may have its state
+  Custody custody = {};
+  Helpers helpers = {};
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.
@@ -145,18 +140,15 @@ struct PlainGeneration {
   std::size_t generations = 1;  ///< how many it asks for at once: see generations_in()
   ClientId client = {};
   bool is_background = false;  ///< see moa::Background
-  std::string writer = {};     ///< if set, the job is to help that engine read, and nothing else
   bool is_for_member = false;  ///< so it waits behind the owner's jobs
-  bool may_share = false;      ///< as in Sampling
-  std::string partners = {};   ///< as in ChatGeneration
-  std::string guessers = {};
-  std::string holders = {};
-  Asker asker = Asker::Own;
+  Custody custody = {};
+  Helpers helpers = {};
 };
 
 using Generation = std::variant<ChatGeneration, PlainGeneration>;
 
 [[nodiscard]] std::size_t text_bytes(const Generation& generation);
+[[nodiscard]] JobContext context_of(const Generation& generation);
 /// Returns how many answers the engine has to generate, which is what the queue counts. A plain
 /// request may list many prompts.
 [[nodiscard]] std::size_t generations_in(const Generation& generation);

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "answers/prompt/custody.h"
 #include "answers/trust/panel.h"
 #include "base/ids.h"
 #include "base/time.h"
@@ -141,6 +142,7 @@ struct Plan {
   bool needs_thinker = false;  ///< the client demands thoughts, and only peers can have any
   bool needs_sight = false;  ///< the conversation has pictures
   bool wants_verdict = false;  ///< the client would see a second opinion
+  prompt::Custody custody = {.audience = prompt::Audience::Helpers};  ///< of all its texts
 
   /// Returns whether such an answer is held back until it is complete, so that another member can
   /// begin again if its writer fails.

@@ -89,7 +89,6 @@ using ReadingNews = std::variant<ReadingProgress, ReadingReport>;
 struct Documents {
   /// At least one, each with a passage.
   std::vector<document::Named> files;
-  bool stay_here = false;  ///< no other node gets any of it
   /// The member that leads `minions` and `minion`, by name. Empty: the strongest.
   std::string supervisor = {};
   /// The things that the client's schema asks for, in words: "name, price (in euros), date". Empty:

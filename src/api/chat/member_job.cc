@@ -106,15 +106,13 @@ std::string job_text(const NamedJob& job) {
   out.begin_object().member("model", job.model);
   if (const auto* const propose = std::get_if<wire::Propose>(&job.work)) {
     out.member("choices", prompt::generations_in(propose->form));
-    out.member("share", propose->sampling.may_share).member("background", propose->is_background);
-    out.member("keep", propose->sampling.asker == prompt::Asker::KeepingMember);
+    out.member("background", propose->is_background);
     return out.end_object().take() + '\n' + proposal_body(*propose);
   }
   const auto& plain = std::get<prompt::PlainGeneration>(job.work);
   const PlainRequest& request = *plain.request;
   out.member("path", request.path).member("think", request.needs_thoughts);
-  out.member("share", plain.may_share).member("background", plain.is_background);
-  out.member("keep", plain.asker == prompt::Asker::KeepingMember);
+  out.member("background", plain.is_background);
   if (request.keep_alive) { out.member("keep_alive", to_seconds(*request.keep_alive)); }
   return out.end_object().take() + '\n' + request.body;
 }
@@ -124,9 +122,6 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   JsonReader reader(text.substr(0, line_end), {});
   const Field head = reader.root();
   std::string model(head["model"].text().value_or(""));
-  const bool may_share = head["share"].boolean().value_or(false);
-  const auto asker =
-      head["keep"].boolean().value_or(false) ? prompt::Asker::KeepingMember : prompt::Asker::Member;
   const auto choices = head["choices"].count(1, prompt::kChoicesMax).value_or(1);
   const auto keep_alive = keep_alive_in(head);
   if (!keep_alive) { return keep_alive.error(); }
@@ -141,8 +136,6 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
     prompt::PlainGeneration plain = wrapped({std::string(text), *format, std::string(*path),
                                              head["think"].boolean().value_or(false), *keep_alive},
                                             asked->generations);
-    plain.may_share = may_share;
-    plain.asker = asker;
     plain.is_background = head["background"].boolean().value_or(false);
     plain.is_for_member = true;
     return NamedJob{std::move(model), std::move(plain)};
@@ -151,8 +144,6 @@ Result<NamedJob, ApiError> read_job(std::string_view text, FormatOfPath format_o
   if (!asked) { return asked.error(); }
   prompt::ChatGeneration& chat = asked->chat;
   chat.prompt.proposals = asked->murmur.proposals;
-  chat.sampling.may_share = may_share;
-  chat.sampling.asker = asker;
   chat.is_background = head["background"].boolean().value_or(false);
   if (choices > 1) {
     prompt::AnswerForm form = chat.form ? *chat.form : prompt::AnswerForm();
@@ -169,7 +160,8 @@ wire::Propose as_proposal(const prompt::ChatGeneration& chat) {
           .time_left = std::chrono::hours(24),
           .is_answer = true,
           .form = chat.form,
-          .is_background = chat.is_background};
+          .is_background = chat.is_background,
+          .custody = chat.custody};
 }
 
 std::string news_line(const JobNews& news) {

@@ -179,6 +179,14 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
                            "again in a few seconds"},
     {"model_cannot_chat", "{model} embeds or ranks texts, and cannot write any; choose a "
                           "language model"},
+    {"private_but_split", "this question is private, but {model} is split over other devices, "
+                          "which could read it: {lenders}; ask with --plan auto or by the model's "
+                          "name if they may, or use a model that fits on this device"},
+    {"lender_not_shared_with", "its model is split over {lenders}, which --share-with excludes"},
+    {"outside_needs_consent", "its engine is a server outside the home, which needs the asking "
+                              "device's --allow-outside"},
+    {"other_protocol", "the two devices run different versions of Murmur; upgrade the older one, "
+                       "which needs no new pairing"},
     {"files_stay_here", "these files must stay on this device, which does not have {model}; "
                         "choose one of its own models"},
     {"cannot_pull", "{reason}; it can download the models that murmur pull lists, and "

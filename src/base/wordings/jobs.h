@@ -88,9 +88,10 @@ inline constexpr auto kJobWordings = std::to_array<Wording>({
     {"batch_no_results",
      "this batch has no results, because its file could not be used; its errors say why"},
     {"batch_erased", "the results of this batch were erased with its files"},
-    {"remains_in_models", "Devices that have read the text may keep it in their prompt caches:"
-                          " until their nodes stop, or for 30 days if they keep chats."
-                          " murmur forget erases a device's cache."},
+    {"remains_on_away", "Not reached: {devices}. A device that has read the text erases it when "
+                        "it is back."},
+    {"remains_in_servers", "Murmur cannot erase the cache of the server that runs the model of "
+                           "{devices}. The text may stay there until that server restarts."},
     {"remains_in_answers", "Kept answers may quote it, for up to {hours} more hours: {count} of "
                            "background responses and requests with an Idempotency-Key."},
     {"remains_in_batch", "{batch} keeps a copy, until it has ended and all its files are "

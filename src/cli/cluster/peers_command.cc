@@ -307,7 +307,23 @@ std::vector<std::string> version_lines(const ClusterView& view, const PeersLook&
   return lines;
 }
 
-/// Returns a line for each limit that owners have set.
+/// Returns why a member gets no work, or where its work goes; empty for an ordinary one.
+std::string standing_of(const PeerView& peer) {
+  if (!peer.upgrade.empty()) {
+    return std::string("It gets no work and gives none, because its Murmur is ") +
+           (peer.upgrade == "it" ? "older. Upgrade that" : "newer. Upgrade this") +
+           " device; it needs no new pairing.";
+  }
+  if (!peer.is_outside) { return ""; }
+  return "Its engine is a server outside the home." +
+         (peer.is_self ? ""
+          : peer.prompts_withheld
+              ? " It gets none of this device's text unless you agree: murmur up --allow-outside " +
+                    peer.name
+              : std::string(" It gets this device's text."));
+}
+
+/// Returns a line for each limit that owners have set, and for each member that is not ordinary.
 std::vector<std::string> limit_lines(const ClusterView& view, const PeersLook& look) {
   const auto add = [](std::string& list, const std::string& name) {
     list += (list.empty() ? "" : ", ") + name;
@@ -324,8 +340,16 @@ std::vector<std::string> limit_lines(const ClusterView& view, const PeersLook& l
     lines.push_back(readers.empty() ? "no other device may see this one's prompts"
                                     : "only these may see this device's prompts: " + readers);
   }
-  for (std::string& line : lines) { line = cut_end(one_line(line), look.columns); }
-  return lines;
+  std::string text;
+  for (const std::string& line : lines) { text += cut_end(one_line(line), look.columns) + "\n"; }
+  for (const PeerView& peer : in_order(view.members, look)) {
+    const std::string line = standing_of(peer);
+    if (line.empty()) { continue; }
+    WordWrap wrap;
+    text += wrap.add(one_line(name_in(look, peer) + ": " + line), look.columns);
+    text += wrap.finish(look.columns) + "\n";
+  }
+  return lines_of(text, look.columns);
 }
 
 /// Returns what each device adds, and the command that makes it add more.

@@ -1,46 +1,77 @@
 #include <set>
 #include <string>
+#include <vector>
 
+#include "api/json/json_reader.h"
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/options/options.h"
+#include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "engine/state_folder.h"
 #include "platform/file.h"
 
 namespace murmur::cli {
 
+namespace {
+
+/// Has a node pass the erasure on, and prints what it could not reach. Returns an exit code.
+int erase_through(const NodeFlags& flags) {
+  const auto done = fetch_for("forget", flags, owner_post("/murmur/chats", R"({"erase":true})"));
+  if (!done) { return done.error(); }
+  openai::JsonReader reader(*done, {});
+  const openai::Field remains = reader.root()["murmur"]["remains"];
+  for (const openai::Field& it : remains.items(remains.size())) {
+    Output(platform::kOutput).write(one_line(it.text().value_or("")) + "\n");
+  }
+  return kDone;
+}
+
+}  // namespace
+
 int forget_command(const CommandLine& line) {
   NodeFlags flags;
   std::string data_folder;
   Options options({"forget",
-                   "Erases all chats that the models of this device have read, from memory and\n"
-                   "from the disk. A model then reads each chat again. The chats in your browser,\n"
-                   "and those on other devices, stay.",
+                   "Erases all chats that the models of this device have read, and this device's\n"
+                   "chats on the other members, from memory and from the disk. A model then reads\n"
+                   "each chat again. The chats in your browser stay.",
                    "[FLAGS]", "murmur forget"});
   add_node_flags(options, flags);
   options.add({"--data", "FOLDER", "A further data folder, whose node does not run"},
               text_into(data_folder));
   if (const auto stop = options.parse_flags(line)) { return report(*stop); }
-  std::set<std::string> folders{data_folder};
-  if (const Result<std::string> usual = data_folder_or_default("")) { folders.insert(*usual); }
-  bool asks_node = !flags.url.empty();
+  std::set<std::string> idle{data_folder};
+  if (const Result<std::string> usual = data_folder_or_default("")) { idle.insert(*usual); }
+  std::set<std::string> folders = idle;
+  std::vector<NodeFlags> own;
+  bool asks_other = !flags.url.empty();
   for (const daemon::RunningNode& node : nodes_here()) {
     folders.insert(node.data_folder);
-    asks_node = asks_node || node.pid == 0;  // its folder is another account's
+    idle.erase(node.data_folder);
+    asks_other = asks_other || node.pid == 0;  // its folder is another account's
+    if (node.pid != 0 && flags.url.empty()) { own.emplace_back(flags).url = node.url; }
   }
   folders.erase("");
   for (const std::string& folder : folders) {
-    const auto erased = erase_states(folder + engine::kStatesFolder, engine::Erasure::All);
+    const auto erased = engine::erase_states(folder + engine::kStatesFolder, std::nullopt);
     if (!erased) { return report("forget", erased.error().message, kFailed); }
   }
-  if (asks_node) {
-    if (flags.url.empty() && !may_destroy("forget", flags)) { return kFailed; }
-    const auto done = fetch_for("forget", flags, owner_post("/murmur/chats", R"({"erase":true})"));
-    if (!done) { return done.error(); }
+  if (asks_other && flags.url.empty() && !may_destroy("forget", flags)) { return kFailed; }
+  if (const int status = asks_other ? erase_through(flags) : kDone; status != kDone) {
+    return status;
   }
-  Output(platform::kOutput).write("the models of this device have forgotten all chats\n");
+  Output out(platform::kOutput);
+  for (const NodeFlags& node : own) {
+    if (erase_through(node) == kDone) { continue; }
+    out.write("The members of " + node.url + ", and a server behind it, may keep its chats.\n");
+  }
+  for (const std::string& folder : flags.url.empty() ? idle : std::set<std::string>()) {
+    if (folder.empty() || !platform::status_of(folder + "/keyring.json")) { continue; }
+    out.write("The other members were not told: start the node, and repeat this command.\n");
+  }
+  out.write("Murmur's prompt cache on this device is erased\n");
   return kDone;
 }
 

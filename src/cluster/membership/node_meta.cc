@@ -43,6 +43,8 @@ constexpr std::string_view kWeights = "w";
 constexpr std::string_view kGuessing = "q";
 constexpr std::string_view kTools = "t";
 constexpr std::string_view kGpu = "x";  // MB/MB a second
+constexpr std::string_view kProtocolTag = "y";
+constexpr std::string_view kOutside = "a";
 constexpr std::string_view kStamp = "i";
 constexpr std::string_view kSignature = "g";
 
@@ -158,6 +160,8 @@ bool read_tag(const Tag& tag, NodeMeta& into) {
   }
   if (tag.key == kWeights) { return read_text(tag.value, into.weights_hash); }
   if (tag.key == kEngine) { return read(tag.value, into.engine_generation); }
+  if (tag.key == kProtocolTag) { return read(tag.value, into.protocol); }
+  if (tag.key == kOutside) { into.is_outside = true; }
   if (tag.key == kTools) { into.lacks_tools = tag.value == "0"; }
   if (std::uint32_t level = 0; tag.key == kGuessing && read(tag.value, level)) {
     into.guessing =
@@ -263,6 +267,9 @@ std::string encode_node_meta(std::string_view name, const NodeMeta& meta, Signat
   add(kSpeeds, speeds);
   add(kOwn, own);
   add(kLoad, load);
+  const std::string protocol = meta.protocol > 0 ? std::to_string(meta.protocol) : "";
+  add(kProtocolTag, protocol);
+  add(kOutside, meta.is_outside ? "1" : "");
   const std::string stamped = stamp ? stamp_text(*stamp) : "";
   add(kStamp, stamped);
   const std::string memory = encode_memory_facts(meta.memory);
@@ -303,6 +310,7 @@ std::optional<SignedMeta> decode_node_meta(std::string_view name, std::string_vi
   const bool ours = std::find(tags->begin(), tags->end(), Tag{kApp, kMurmur}) != tags->end();
   if (!ours) { return std::nullopt; }
   SignedMeta read;
+  read.meta.protocol = 0;
   std::string signature;
   std::vector<Tag> others;
   for (const Tag& tag : *tags) {

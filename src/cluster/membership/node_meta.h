@@ -35,6 +35,10 @@ inline constexpr std::string_view kSees = "see";
 /// The feature that says that a node takes no work of others.
 inline constexpr std::string_view kOwnWorkOnly = "own";
 
+/// Members work for each other only if they have the same number. Raise it when a member that
+/// ignores a change would give a wrong answer or pass text on. Versions before 0.3.0 have none.
+inline constexpr std::uint32_t kProtocol = 1;
+
 /// Members lend memory and read together only within one generation. Raise it with
 /// engine::kWorkerProtocol.
 inline constexpr std::uint32_t kEngineGeneration = 2;
@@ -77,6 +81,8 @@ struct NodeMeta {
   std::string weights_hash;  ///< 16 hex digits from all bytes of its model; empty: not known yet
   bool lacks_tools = false;
   Guessing guessing = Guessing::None;
+  std::uint32_t protocol = kProtocol;  ///< 0: it announces none
+  bool is_outside = false;             ///< its engine is a server outside the home
 
   [[nodiscard]] bool has_feature(std::string_view word) const;
 

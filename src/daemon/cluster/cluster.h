@@ -123,7 +123,7 @@ class Cluster {
   /// Saves the current members and the incarnation for the next start. If the disk is full, the
   /// next call tries again.
   void remember(const membership::Membership& membership);
-  /// Does the same for the keys that names belong to: Membership::names() and Audience::keys().
+  /// Does the same for the keys that names belong to: Membership::names() and Sharing::keys().
   void remember_names(const membership::NameBook& names, const membership::NameBook& audience);
   /// Does the same for what the node has learned of models, if it has learned from that many more
   /// questions.

@@ -263,7 +263,7 @@ void GossipLink::save_regularly() {
 
 void GossipLink::save_names() {
   name_changes_ = membership().names().changes();
-  cluster_.remember_names(membership().names(), loop_.core().audience().keys());
+  cluster_.remember_names(membership().names(), loop_.core().sharing().keys());
 }
 
 void GossipLink::log_audience_troubles() {

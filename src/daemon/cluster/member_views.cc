@@ -126,6 +126,10 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.decode_tokens_per_s = meta.decode_tokens_per_s;
   view.peer_url = meta.peer_url;
   view.version = meta.version;
+  view.is_outside = meta.is_outside;
+  if (meta.protocol != membership::kProtocol) {
+    view.upgrade = meta.protocol < membership::kProtocol ? "it" : "this";
+  }
   view.engine_generation = meta.engine_generation;
   view.guessing = static_cast<std::uint8_t>(meta.guessing);
   view.display_name = meta.device.display_name;
@@ -160,8 +164,8 @@ http::PeerView view_of_peer(const CoreLoop& loop, const SkillViews& skills,
     describe(*known->meta, view);
     describe_memory(known->meta->memory, view);
     skills.rate(source_of(name, *known->meta), view);
-    const bool is_never_asked =
-        view.own_work_only || !loop.core().audience().includes(name, known->meta->public_key);
+    view.prompts_withheld = !loop.core().sharing().trusts(name, *known->meta);
+    const bool is_never_asked = view.own_work_only || view.prompts_withheld;
     if (is_never_asked && view.exam == "open") { view.exam = "off"; }
   }
   view.trusted = known->genuine;

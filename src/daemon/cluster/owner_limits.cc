@@ -12,16 +12,16 @@ namespace {
 
 bool gets_prompts(const CoreLoop& loop, const std::string& name) {
   const node::NodeCore& core = loop.core();
-  if (!core.audience().names() || name == loop.name() || core.peers().find(name)) { return true; }
+  if (!core.sharing().names() || name == loop.name() || core.peers().find(name)) { return true; }
   const auto* const holder = core.cluster()->membership().names().find(name);
-  return holder != nullptr && core.audience().includes(name, holder->key);
+  return holder != nullptr && core.sharing().includes(name, holder->key);
 }
 
 }  // namespace
 
 std::vector<Sentence> audience_troubles(const CoreLoop& loop) {
   const node::NodeCore& core = loop.core();
-  const auto& names = core.audience().names();
+  const auto& names = core.sharing().names();
   std::vector<Sentence> troubles;
   if (!names || core.cluster() == nullptr) { return troubles; }
   for (const std::string& name : *names) {
@@ -35,20 +35,20 @@ std::vector<Sentence> audience_troubles(const CoreLoop& loop) {
 
 void show_limits(const CoreLoop& loop, http::ClusterView& view) {
   view.own_work_only = loop.core().own_work_only();
-  const auto& names = loop.core().audience().names();
+  const auto& names = loop.core().sharing().names();
   if (!names) { return; }
   view.restricts_prompts = true;
   view.share_with.assign(names->begin(), names->end());
   for (auto* const members : {&view.members, &view.away}) {
     for (http::PeerView& member : *members) {
-      member.prompts_withheld = !gets_prompts(loop, member.name);
+      member.prompts_withheld = member.prompts_withheld || !gets_prompts(loop, member.name);
     }
   }
 }
 
 void log_limits(const node::NodeCore& core) {
   if (core.own_work_only()) { spdlog::info("this device takes no work of others (--work-for)"); }
-  const auto& names = core.audience().names();
+  const auto& names = core.sharing().names();
   if (!names) { return; }
   std::string list;
   for (const std::string& name : *names) { list += (list.empty() ? "" : ", ") + printable(name); }

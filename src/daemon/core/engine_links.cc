@@ -10,6 +10,7 @@
 #include "base/say.h"
 #include "base/text.h"
 #include "models/names.h"
+#include "node/sharing.h"
 
 namespace murmur::daemon {
 namespace {
@@ -46,26 +47,27 @@ void EngineLink::perform(const node::StartJob& start) {
   constexpr std::size_t kFetchedBytesMin = 512;
   const auto* const chat = std::get_if<prompt::ChatGeneration>(start.generation.get());
   const auto* const plain = std::get_if<prompt::PlainGeneration>(start.generation.get());
+  const prompt::JobContext context = context_of(*start.generation);
+  // The model may have been split since the node accepted the job.
+  if (auto refusal = node::refusal_at(info_.place, info_.model, context.custody)) {
+    return loop_.tell(node::JobEnded{start.job, *std::move(refusal)});
+  }
   // Siblings come from a vote, which occupies the other members too.
-  const bool takes_help =
-      chat != nullptr
-          ? chat->sampling.may_share && !chat->is_background && chat->sampling.siblings <= 1
-          : plain->may_share && !plain->is_background && plain->generations == 1 &&
-                plain->request->api_format == openai::ApiFormat::Chat;
-  if (!takes_help || !(info_.reads_together || info_.guesses || info_.has_states) ||
-      !find_partners_) {
+  const bool takes_help = chat != nullptr ? chat->sampling.siblings <= 1
+                                          : plain->generations == 1 &&
+                                                plain->request->api_format == openai::ApiFormat::Chat;
+  if (!takes_help || context.is_background || !find_partners_ ||
+      !may_get(context.custody, {prompt::Recipient::Role::Helper}) ||
+      !(info_.reads_together || info_.guesses || info_.has_states)) {
     return engine_->start(start.job, start.generation);
   }
   prompt::Generation shared = *start.generation;
-  const bool is_long = prompt::text_bytes(shared) >= kFetchedBytesMin;
-  std::visit(
-      [&](auto& it) {
-        find_partners_(*this, it.partners, it.guessers, is_long ? &it.holders : nullptr);
-      },
-      shared);
+  prompt::Helpers helpers = find_partners_(*this, context.custody);
+  if (prompt::text_bytes(shared) < kFetchedBytesMin) { helpers.holders = {}; }
   if (chat != nullptr && chat->sampling.max_tokens.value_or(kGuessedMin) < kGuessedMin) {
-    std::get<prompt::ChatGeneration>(shared).guessers.clear();
+    helpers.guessers = {};
   }
+  std::visit([&](auto& it) { it.helpers = std::move(helpers); }, shared);
   engine_->start(start.job, std::make_shared<const prompt::Generation>(std::move(shared)));
 }
 
@@ -97,6 +99,11 @@ void EngineLink::on_engine_ready(const engine::EngineInfo& info) {
   if (!has_returned) { metrics_.engine_ready(); }
   spdlog::info("engine ready: {} ({:.1f} M parameters, context {})", info.model,
                static_cast<double>(info.parameters) * 1e-6, info.context_tokens);
+  if (info.place.is_outside) {
+    spdlog::info(
+        "its server is outside the home: it gets no exam without --exam, and no text of a member "
+        "without that member's --allow-outside");
+  }
   if (info.sees) { spdlog::info("the model sees pictures"); }
   if (!info.gpu.empty()) { spdlog::info("the engine uses the GPU {}", info.gpu); }
   if (info.chats && info.chat_template.empty() && info.parameters > 0) {  // a script has neither
@@ -122,7 +129,8 @@ void EngineLink::tell_ready() {
   loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
                                info.selection_mode, !info.gpu.empty(), info.aggregates,
                                info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
-                               info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_)});
+                               info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_),
+                               info.place});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

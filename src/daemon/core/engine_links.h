@@ -56,8 +56,8 @@ class EngineLink final : public engine::EngineSink {
 
   [[nodiscard]] const ModelHashes& hashes() const { return hashes_; }
   /// Fills in the partners, the guessers and, unless null, the holders for a job of this engine.
-  using FindPartners = std::function<void(const EngineLink& writer, std::string& partners,
-                                          std::string& guessers, std::string* holders)>;
+  using FindPartners =
+      std::function<prompt::Helpers(const EngineLink& writer, const prompt::Custody& text)>;
   void find_partners_with(FindPartners find) { find_partners_ = std::move(find); }
   void find_partners_as(const EngineLink& other) { find_partners_ = other.find_partners_; }
 

@@ -178,13 +178,6 @@ Result<bool> DeviceControl::keep_chats(std::optional<bool> keeps) {
   return engine::keeps_chats(own_.states_folder());
 }
 
-Result<void> DeviceControl::erase_chats() {
-  if (own_.states_folder().empty()) {
-    return Error{"this node has no data folder; it forgets all chats when it stops"};
-  }
-  return engine::erase_states(own_.states_folder(), engine::Erasure::All);
-}
-
 void DeviceControl::arrange(const http::ArrangeRequest& request, const http::OnArranged& done) {
   arranger_ != nullptr ? arranger_->serve(request, done) : DeviceService::arrange(request, done);
 }

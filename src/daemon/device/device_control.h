@@ -27,6 +27,7 @@ class DeviceControl final : public http::DeviceService {
     std::function<void(std::string path, std::function<void(Result<void>)> done)> use_model;
     PhoneLink::Process phone;
     std::function<Result<http::SetupView>(const std::string&, const std::string&)> set_up;
+    std::function<void(const http::EraseOrder&, const http::OnErased&)> erase;
   };
 
   /// `reranker` is as in NodeConfig. `own` must outlive it.
@@ -56,7 +57,9 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
   void widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<bool> keep_chats(std::optional<bool> keeps) override;
-  [[nodiscard]] Result<void> erase_chats() override;
+  void erase_cached(const http::EraseOrder& order, const http::OnErased& done) override {
+    process_.erase(order, done);
+  }
   void arrange(const http::ArrangeRequest& request, const http::OnArranged& done) override;
   [[nodiscard]] Result<http::SetupView> set_up(const std::string& step,
                                                const std::string& digits) override {

@@ -168,6 +168,7 @@ http::NodeService::Status ClientLink::status() const {
   status.parameters = engine_.info().parameters;
   status.context_tokens = engine_.info().context_tokens;
   status.engine_cuts_messages = engine_.info().cuts_messages;
+  status.has_foreign_cache = engine_.info().has_foreign_cache;
   status.engine_ready = engine_.ready();
   status.loads_on_demand = engine_.is_set_aside();
   if (models_ != nullptr) { status.models = models_->list(); }

@@ -25,7 +25,7 @@ void PeerLinks::perform(const node::AskPeer& ask) {
   calls_.emplace(ask.call, ask.peer);
   wire::Propose propose = ask.propose;
   if (engine::keeps_chats(states_folder_)) {
-    propose.sampling.asker = prompt::Asker::KeepingMember;
+    propose.custody.asker = prompt::Asker::KeepingMember;
   }
   clients_.at(ask.peer)->ask(ask.call, propose);
 }

@@ -31,7 +31,8 @@ void log_bulk_escape(const char* what) {
   spdlog::critical("an exception escaped from a bulk connection: {}", what);
 }
 
-/// Calls `visit` with each other member that has signed its record and has not left.
+/// Calls `visit` with each other member that has signed its record, has this node's protocol, and
+/// has not left.
 template <class Visit>
 void for_signed_members(const CoreLoop& loop, const Visit& visit) {
   const node::ClusterState* const cluster = loop.core().cluster();
@@ -40,7 +41,9 @@ void for_signed_members(const CoreLoop& loop, const Visit& visit) {
     const std::string& name = member.record->name;
     if (name == loop.name() || member.state == membership::NodeState::Left) { continue; }
     const node::PeerInfo* const known = cluster->peer_info(name);
-    if (known != nullptr && known->genuine) { visit(member, *known->meta); }
+    if (known != nullptr && known->genuine && known->meta->protocol == membership::kProtocol) {
+      visit(member, *known->meta);
+    }
   }
 }
 
@@ -99,7 +102,7 @@ class NodeLending::Impl {
               .member = {name, peer_endpoint(meta.peer_url), crypto::fingerprint(meta.public_key)},
               .meta = meta,
               .takes_bulk = !meta.peer_url.empty() && meta.has_feature(membership::kAcceptsBulk),
-              .may_see_prompts = loop_.core().audience().includes(name, meta.public_key),
+              .may_see_prompts = loop_.core().sharing().trusts(name, meta),
               .is_suspect = member.state == membership::NodeState::Suspect,
           });
         });

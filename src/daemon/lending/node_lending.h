@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "answers/prompt/custody.h"
 #include "base/result.h"
 #include "cluster/membership/node_meta.h"
 #include "daemon/settings/node_config.h"
@@ -31,9 +32,14 @@ struct LivingMember {
   lending::Member member;
   membership::NodeMeta meta;
   bool takes_bulk = false;  ///< false for an earlier release: do not call it
-  /// --share-with allows it. A lender sees the activations, so a head may use no other.
+  /// See node::Sharing::trusts(). A lender sees the activations, so a head may use no other.
   bool may_see_prompts = false;
   bool is_suspect = false;
+
+  /// Returns whether it may get this text in this role.
+  [[nodiscard]] bool may_get(const prompt::Custody& text, prompt::Recipient::Role role) const {
+    return prompt::may_get(text, {role, member.name, may_see_prompts});
+  }
 };
 
 /// The state of a node as a lender, for its owner.

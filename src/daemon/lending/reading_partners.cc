@@ -51,12 +51,14 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
                                                           here(&Impl::on_call));
     states_ = std::make_unique<lending::EngineExchange>(lending_.network(), "states", states_place_,
                                                         here(&Impl::give_state));
-    driver_.engine().find_partners_with([self](const EngineLink& writer, auto&&... tickets) {
-      if (const auto it = self.lock()) { it->find_for(writer, tickets...); }
+    driver_.engine().find_partners_with([self](const EngineLink& writer, const auto& text) {
+      const auto it = self.lock();
+      return it ? it->find_for(writer, text) : prompt::Helpers();
     });
   }
 
  private:
+  static constexpr auto kHelper = prompt::Recipient::Role::Helper;
   static constexpr std::size_t kPartnersMax = 3;
   /// A writer's next call may come before its last one has quite ended.
   static constexpr std::size_t kCallsMax = 2;
@@ -95,23 +97,23 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     });
   }
 
-  [[nodiscard]] bool can_help(const LivingMember& it) const {
+  [[nodiscard]] bool can_help(const LivingMember& it, const prompt::Custody& text) const {
     // Without --threads, this engine already has all cores of its machine.
     const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0 ||
                             it.meta.has_feature(membership::kOnGpu);
-    return it.takes_bulk && it.may_see_prompts && !it.is_suspect && adds_cores &&
+    return it.takes_bulk && it.may_get(text, kHelper) && !it.is_suspect && adds_cores &&
            it.meta.has_feature(membership::kReadsTogether) &&
            !it.meta.has_feature(membership::kOwnWorkOnly);
   }
 
   /// Gossip's news of load is seconds old, so a busy member is still asked, and refuses.
-  void find_for(const EngineLink& writer, std::string& partners, std::string& guessers,
-                std::string* holders) {
-    if (holders != nullptr && &writer == &driver_.engine()) { *holders = find_holders(); }
+  [[nodiscard]] prompt::Helpers find_for(const EngineLink& writer, const prompt::Custody& text) {
+    prompt::Helpers helpers;
+    if (&writer == &driver_.engine()) { helpers.holders = find_holders(text); }
     const engine::EngineInfo& own = writer.info();
     const std::string& hash = writer.hashes().whole;
     std::vector<LivingMember> members = lending_.members();
-    std::erase_if(members, [this](const LivingMember& it) { return !can_help(it); });
+    std::erase_if(members, [&](const LivingMember& it) { return !can_help(it, text); });
     // A relative guesses best, and its name begins like the writer's.
     const std::string_view family = std::string_view(own.model).substr(0, 4);
     std::ranges::stable_sort(members, {}, [&](const LivingMember& it) {
@@ -119,24 +121,25 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
                         ~it.meta.prefill_tokens_per_s);
     });
     std::map<std::string, lending::Member> allowed;
-    const auto add = [&](std::string& tickets, const lending::Member& member) {
-      if (std::cmp_equal(std::ranges::count(tickets, ' '), kPartnersMax)) { return; }
-      if (tickets.empty()) { tickets = to_base64(place_); }
-      tickets += " " + allowed.emplace(to_base64(member.name), member).first->first;
+    const auto add = [&](prompt::Tickets& tickets, const lending::Member& member) {
+      if (tickets.words.size() == kPartnersMax) { return; }
+      tickets.place = place_;
+      tickets.words.push_back(allowed.emplace(to_base64(member.name), member).first->first);
     };
     constexpr std::uint64_t kRounding = 500'000;  // members announce whole millions
     for (const LivingMember& it : members) {
       if (own.reads_together && !hash.empty() && it.meta.weights_hash == hash &&
           it.meta.engine_generation == membership::kEngineGeneration &&
           !it.meta.has_feature(membership::kOnGpu)) {
-        add(partners, it.member);
+        add(helpers.partners, it.member);
       }
       if (own.guesses &&
           may_guess(it.meta.guessing, it.meta.parameters, own.parameters + kRounding)) {
-        add(guessers, it.member);
+        add(helpers.guessers, it.member);
       }
     }
     exchange_->allow(std::move(allowed));
+    return helpers;
   }
 
   /// Returns the members that may exchange states with this one's own model.
@@ -150,16 +153,17 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     return members;
   }
 
-  [[nodiscard]] std::string find_holders() {
+  [[nodiscard]] prompt::Tickets find_holders(const prompt::Custody& text) {
     constexpr std::size_t kHoldersMax = 8;
-    std::string tickets;
+    prompt::Tickets tickets;
     std::map<std::string, lending::Member> allowed;
     for (const LivingMember& it : members_with_own_file()) {
-      if (allowed.size() == kHoldersMax) { break; }
-      tickets += " " + allowed.emplace(to_base64(it.member.name), it.member).first->first;
+      if (allowed.size() == kHoldersMax || !it.may_get(text, kHelper)) { continue; }
+      tickets.place = states_place_;
+      tickets.words.push_back(allowed.emplace(to_base64(it.member.name), it.member).first->first);
     }
     states_->allow(std::move(allowed));
-    return tickets.empty() ? "" : to_base64(states_place_) + tickets;
+    return tickets;
   }
 
   /// This is no job, because a busy engine must answer too. Cutting a state takes memory, for which
@@ -195,7 +199,7 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     calls_.emplace_back(*this).hang_up = [this, ticket] { exchange_->end_call(ticket); };
     prompt::PlainGeneration help = openai::wrapped({"{}", openai::ApiFormat::Whole});
     help.is_background = true;
-    help.writer = to_base64(place_) + " " + ticket;
+    help.helpers.writer = {place_, {ticket}};
     std::ignore = driver_.clients().submit_plain(std::move(help), calls_.back());
   }
 

@@ -16,6 +16,10 @@ constexpr std::size_t kOffersBytesMax = 1U << 20U;
 /// One line holds all vectors of a request.
 constexpr std::size_t kNewsBytesMax = 96U << 20U;
 
+std::pair<std::string, std::string> protocol_header() {
+  return {std::string(wire::kProtocolHeader), std::to_string(membership::kProtocol)};
+}
+
 }  // namespace
 
 /// Turns the lines of one job's answer into calls of its sink.
@@ -129,12 +133,13 @@ asio::awaitable<void> MemberModels::fetch(KnownPtr member) {
   const CoreLoop& loop = driver_.loop();
   const Instant begun = loop.now();
   net::HttpClient client = take_client(*member);
-  net::HttpRequest request{.target = std::string(openai::kOffersPath)};
+  net::HttpRequest request{.target = std::string(openai::kOffersPath),
+                           .headers = {protocol_header()}};
   const auto response = co_await client.fetch(std::move(request), kOffersBytesMax);
   const lending::Member& who = member->who.member;
   bool is_blocked = false;
   if (response) {
-    member->offers = openai::read_offers(response->body);  // an earlier release refuses
+    member->offers = openai::read_offers(response->body);
     last_offers_[who.name] = member->offers;
     member->failing_since.reset();
     member->ask_at = Instant::never();
@@ -159,10 +164,13 @@ std::function<void()> MemberModels::start(const std::string& member, const opena
   const auto exchange = std::make_shared<Exchange>(
       Exchange{take_client(*known), &sink, !std::holds_alternative<wire::Propose>(job.work)});
   const ClientId client = std::visit([](const auto& it) { return it.client; }, job.work);
+  const prompt::Custody text = std::visit([](const auto& it) { return it.custody; }, job.work);
   tasks_.spawn(run(known, exchange,
                    {.method = "POST",
                     .target = std::string(openai::kJobPath),
-                    .headers = {{std::string(wire::kClientHeader), std::to_string(client.value)}},
+                    .headers = {{std::string(wire::kClientHeader), std::to_string(client.value)},
+                                {prompt::kContextHeader, prompt::to_header({text})},
+                                protocol_header()},
                     .body = openai::job_text(job)}));
   return [exchange] {
     if (std::exchange(exchange->sink, nullptr) != nullptr) { exchange->client.abort(); }

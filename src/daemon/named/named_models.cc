@@ -105,8 +105,7 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
 
   void keep(Duration stay) {
     submit(
-        {model_.name, openai::wrapped({"{}", openai::ApiFormat::Whole,
-                                       std::string(openai::kLoadPath), false, stay})},
+        job_of({"{}", openai::ApiFormat::Whole, std::string(openai::kLoadPath), false, stay}),
         [](const prompt::Delta&) {}, [](const JobEnding&) {});
   }
 
@@ -156,9 +155,8 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
   }
   void query(std::string path, std::shared_ptr<const std::string> body, OnReply done) override {
     const auto reply = std::make_shared<openai::EngineReply>();
-    const auto plain = openai::wrapped({*body, openai::ApiFormat::Whole, std::move(path)});
     submit(
-        {model_.name, plain},
+        job_of({*body, openai::ApiFormat::Whole, std::move(path)}),
         [reply](const prompt::Delta& piece) { reply->body = piece.event ? *piece.event : ""; },
         [reply, done = std::move(done)](const JobEnding& end) {
           const auto* const failure = std::get_if<Failure>(&end);
@@ -188,6 +186,13 @@ class NamedModels::Service final : public http::NodeService, private engine::Eng
   [[nodiscard]] moa::Plan default_plan() const override { return node_.default_plan(); }
 
  private:
+  /// Returns a job that computes nothing, for the device that has the model.
+  [[nodiscard]] openai::NamedJob job_of(openai::PlainRequest request) const {
+    prompt::PlainGeneration plain = openai::wrapped(std::move(request));
+    plain.custody.audience = prompt::Audience::Members;
+    return {model_.name, std::move(plain)};
+  }
+
   void start(JobId id, std::shared_ptr<const prompt::Generation> generation) override {
     EngineLink& link = reader_->engine();
     of_reader_[id] = submit(
@@ -388,7 +393,12 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
       })) {
     return job->finish(Failure{FailureKind::BadRequest, say("embedders_differ", job->model.name)});
   }
-  std::erase_if(able, [&](const wire::ModelOffer& it) { return job->tried.contains(it.member); });
+  prompt::Custody& custody =
+      std::visit([](auto& it) -> prompt::Custody& { return it.custody; }, job->order.work);
+  std::erase_if(able, [&](const wire::ModelOffer& it) {
+    return job->tried.contains(it.member) ||
+           !(it.is_here || may_get(custody, {prompt::Recipient::Role::Member, it.member}));
+  });
   if (able.empty() && job->reach == Reach::Anywhere && !std::exchange(job->has_searched, true)) {
     // Another member may have got the model since the last look.
     return refresh(true, [this, job, last] { try_next(job, last); });
@@ -407,19 +417,19 @@ void NamedModels::try_next(const JobPtr& job, const Failure& last) {
   if (able.front().is_here) {
     // As with the own model, such a prompt never leaves the device.
     if (able.front().is_loaded && job->reach == Reach::Anywhere) { job->reach = Reach::Here; }
+    const prompt::Audience whole = custody.audience;
+    if (job->reach != Reach::ForMember) {
+      custody.audience = std::min(whole, prompt::Audience::Model);
+    }
     job->abandon = table_.start(job->order, *job);
+    custody.audience = whole;  // for the next device, if this one fails
     return;
   }
-  // The member does not know whom this node's owner has excluded.
-  const bool may_share = !host_.driver.loop().core().audience().names();
+  prompt::Custody given = host_.driver.loop().core().sharing().hand_over(
+      custody, host_.driver.loop().name(), job->member);
+  if (engine::keeps_chats(host_.plan.states.folder)) { given.asker = prompt::Asker::KeepingMember; }
   openai::NamedJob order = job->order;
-  auto* const plain = std::get_if<prompt::PlainGeneration>(&order.work);
-  (plain != nullptr ? plain->may_share : std::get<wire::Propose>(order.work).sampling.may_share) =
-      may_share;
-  if (engine::keeps_chats(host_.plan.states.folder)) {
-    (plain != nullptr ? plain->asker : std::get<wire::Propose>(order.work).sampling.asker) =
-        prompt::Asker::KeepingMember;
-  }
+  std::visit([&](auto& it) { it.custody = std::move(given); }, order.work);
   job->abandon = members_->start(job->member, order, *job);
 }
 

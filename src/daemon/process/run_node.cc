@@ -28,6 +28,7 @@
 #include "daemon/cluster/network_watch.h"
 #include "daemon/device/arranger.h"
 #include "daemon/device/device_control.h"
+#include "daemon/device/erasures.h"
 #include "daemon/device/hosted_model.h"
 #include "daemon/device/model_list.h"
 #include "daemon/device/page_start.h"
@@ -102,7 +103,7 @@ Result<ScratchFolder> open_states(const NodeConfig& config, engine::StatePlace& 
   const std::uint64_t quota_mib = config.prompt_cache_mib == 0U ? 0 : config.prompt_disk_mib;
   place = {folder, own->path(), to_hex(crypto::random_key().bytes()), quota_mib << 20U};
   if (engine::keeps_chats(folder) && quota_mib > 0) {
-    spdlog::info("chats are kept for 30 days, also deleted ones; murmur forget erases them");
+    spdlog::info("chats are kept for 30 days, unless they are deleted; murmur forget erases all");
   }
   const engine::StatePlace unlimited{folder, {}, {}, UINT64_MAX};
   if (quota_mib > 0 && !make_room_for_state(unlimited, 1, INT64_MAX)) {
@@ -250,7 +251,8 @@ class NodeProcess {
                   tasks_.spawn(use_model(std::move(path), std::move(done)));
                 },
             .phone = phone_functions(),
-            .set_up = std::bind_front(&PageSetup::take, &setup_)};
+            .set_up = std::bind_front(&PageSetup::take, &setup_),
+            .erase = std::bind_front(&Erasures::erase, &erasures_)};
   }
 
   [[nodiscard]] PhoneLink::Process phone_functions() {
@@ -380,6 +382,7 @@ class NodeProcess {
       engine::delete_old_states(plan_.states.folder);
       (void)platform::make_folder(plan_.states.folder);  // the owner may have deleted them
       (void)platform::make_folder(plan_.states.scratch);
+      engine::make_empty_file(plan_.states.scratch + engine::kSpareNote);
       co_await net::sleep_for(timer, std::chrono::minutes(1));
     }
   }
@@ -528,6 +531,7 @@ class NodeProcess {
     link.enter(peer_server_->port());
     lending_->start();
     named_.join(*cluster_, *lending_);
+    erasures_.join(*cluster_, *lending_);
     sharing_.emplace(io_.get_executor(), *lending_, *cluster_, config_, models_folder(config_));
     tasks_.spawn(sharing_->run());
     const auto use = device_functions().use_model;
@@ -640,7 +644,9 @@ class NodeProcess {
     std::filesystem::remove_all(plan_.states.scratch, ignored);
     co_await named_.table().stop();
     // Members' jobs that were waiting have run since.
-    if (has_left_) { (void)erase_states(plan_.states.folder, engine::Erasure::OfMembers); }
+    if (has_left_) {
+      (void)engine::erase_states(plan_.states.folder, prompt::source_of(prompt::kOfMembers));
+    }
     io_.stop();
   }
 
@@ -658,6 +664,7 @@ class NodeProcess {
   std::optional<ReadingPartners> partners_;
   HostedModel model_{io_.get_executor(), config_, plan_, driver_.engine()};
   NamedModels named_{{config_, plan_, driver_, model_}};
+  Erasures erasures_{driver_, config_, plan_};
   DeviceControl device_;
   std::optional<Arranger> arranger_;  // set once the node has entered its cluster
   DocumentStore documents_;

@@ -375,12 +375,13 @@ Result<void> DataFolder::forget_cluster() {
   }
   std::filesystem::remove_all(file(kLentWeights), ec);  // only a cache
   const std::string states = path() + engine::kStatesFolder;
-  if (auto erased = erase_states(states, engine::Erasure::OfMembers); !erased) { return erased; }
+  const prompt::Source theirs = prompt::source_of(prompt::kOfMembers);
+  if (auto erased = engine::erase_states(states, theirs); !erased) { return erased; }
   if (LastStart last = last_start_in(path()); std::exchange(last.leaves_choice, std::nullopt)) {
     if (auto saved = save_last_start(last); !saved) { return saved; }  // it was for this cluster
   }
   return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile,
-                 kSharedWithFile, kLendFile, "arrangement.json"});
+                 kSharedWithFile, kLendFile, "arrangement.json", "erasures"});
 }
 
 Result<void> DataFolder::remove(std::initializer_list<const char*> names) {

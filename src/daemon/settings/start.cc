@@ -37,11 +37,11 @@ Result<std::vector<PeerOption>> read_peers(const NodeConfig& config) {
   return peers;
 }
 
-node::Audience audience_of(const std::vector<std::string>& share_with) {
-  if (share_with.empty() || share_with.front() == kShareWithAll) { return {}; }
-  node::Audience::Names names(share_with.begin(), share_with.end());
+node::Sharing audience_of(const std::vector<std::string>& share_with) {
+  if (share_with.empty() || share_with.front() == kShareWithAll) { return node::Sharing(); }
+  node::Sharing::Names names(share_with.begin(), share_with.end());
   names.erase(std::string(kShareWithNone));
-  return node::Audience(std::move(names));
+  return node::Sharing(std::move(names));
 }
 
 std::string name_suffix(std::string_view fingerprint) {
@@ -126,7 +126,7 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
   setup.slots = config.slots;
   setup.seed = plan.seed;
   setup.own_work_only = config.work_for == kWorkForSelf;
-  setup.audience = audience_of(config.share_with);
+  setup.sharing = audience_of(config.share_with);
   setup.takes_exams = !config.no_exam;
   // A node without peers has nothing to choose, and no list of members that shows the results.
   const bool can_have_peers = config.cluster.enabled || !plan.peers.empty();

@@ -328,7 +328,12 @@ void SplitEngine::query(engine::Query query, OnReply on_reply) {
 void SplitEngine::on_engine_ready(const engine::EngineInfo& info) {
   if (is_over()) { return; }
   around_.room.end_loading();
-  around_.link.on_engine_ready(info);
+  engine::EngineInfo placed = info;
+  const std::vector<split::Share>& shares = standing_.placement->shares;
+  for (std::size_t i = 1; i < shares.size(); ++i) {
+    placed.place.lenders.push_back(shares[i].device);
+  }
+  around_.link.on_engine_ready(placed);
 }
 
 void SplitEngine::on_engine_lost(const Sentence& reason) {

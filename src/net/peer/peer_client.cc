@@ -11,6 +11,7 @@
 #include "base/overloaded.h"
 #include "base/result.h"
 #include "base/say.h"
+#include "cluster/membership/node_meta.h"
 #include "net/asio.h"
 #include "net/task_group.h"
 #include "node/wire/headers.h"
@@ -20,8 +21,10 @@ namespace {
 
 constexpr std::size_t kIdleMax = 8;  // connections kept warm
 
-HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
+HttpRequest proposal_request(const wire::Propose& propose, std::string body, bool is_node) {
   wire::ProposeHeaders values = wire::encode_headers(propose);
+  values.protocol = is_node ? std::to_string(membership::kProtocol) : "";
+  if (!is_node) { values.context.clear(); }
   HttpRequest request{.method = "POST", .target = "/v1/chat/completions", .body = std::move(body)};
   // Other OpenAI servers ignore these.
   request.headers = {{std::string(wire::kRunHeader), std::move(values.run)},
@@ -32,7 +35,8 @@ HttpRequest proposal_request(const wire::Propose& propose, std::string body) {
         std::pair{wire::kSiblingsHeader, &values.siblings},
         std::pair{wire::kSpareHeader, &values.spare},
         std::pair{wire::kBackgroundHeader, &values.background},
-        std::pair{wire::kShareHeader, &values.share}, std::pair{wire::kKeepHeader, &values.keep},
+        std::pair{std::string_view(prompt::kContextHeader), &values.context},
+        std::pair{wire::kProtocolHeader, &values.protocol},
         std::pair{wire::kClientHeader, &values.client}}) {
     if (!value->empty()) { request.headers.emplace_back(std::string(name), std::move(*value)); }
   }
@@ -74,7 +78,8 @@ class PeerClient::Impl {
                                              ProposalReader(self->config_.model, propose));
     const bool is_new = self->calls_.emplace(id, call).second;
     MURMUR_ASSERT(is_new);
-    self->tasks_.spawn(run(self, call, proposal_request(propose, self->body_of(propose))));
+    const bool is_node = self->config_.model.empty();
+    self->tasks_.spawn(run(self, call, proposal_request(propose, self->body_of(propose), is_node)));
   }
 
   void cancel(CallId id) {

@@ -7,9 +7,13 @@
 namespace murmur::states {
 namespace {
 
+bool may_serve(const Label& state, const Label& request) {
+  return state.is_guessers == request.is_guessers && may_match(state.custody, request.custody);
+}
+
 /// Returns the tokens that `heir` shares with `state`. None count if it might be dropped sooner.
 std::size_t inherited(const Summary& state, const Summary& heir) {
-  const bool is_fit = heir.label.is_guessers == state.label.is_guessers &&
+  const bool is_fit = may_serve(heir.label, state.label) &&
                       (state.label.is_background || !heir.label.is_background);
   return is_fit ? same_tokens(state.tokens, heir.tokens) : 0;
 }
@@ -31,7 +35,7 @@ std::size_t Summary::usable(std::size_t same) const {
 }
 
 std::size_t Summary::usable_for(const Summary& request) const {
-  if (request.tokens.empty() || request.label.is_guessers != label.is_guessers) { return 0; }
+  if (request.tokens.empty() || !may_serve(label, request.label)) { return 0; }
   return usable(std::min(same_tokens(tokens, request.tokens), request.tokens.size() - 1));
 }
 
@@ -86,6 +90,16 @@ std::optional<Id> Catalogue::best_for(const Summary& request, std::size_t presen
     }
   }
   return best;
+}
+
+prompt::Sources Catalogue::sources_of(const Summary& request, const Summary& slot) const {
+  prompt::Sources sources = request.label.custody.sources;
+  const auto inherit = [&](const Summary& it) {
+    if (is_continued(it, request)) { sources.add(it.label.custody.sources); }
+  };
+  inherit(slot);
+  for (const auto& [id, it] : entries_) { inherit(it); }
+  return sources;
 }
 
 Catalogue::Orders Catalogue::use(Id id, const Summary& request) {

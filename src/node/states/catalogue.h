@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "answers/prompt/generation.h"
+#include "answers/prompt/custody.h"
 
 // A state is what a model has computed from some tokens: its KV cache, and its recurrent state.
 namespace murmur::states {
@@ -23,8 +23,7 @@ inline constexpr std::size_t kSlackTokens = 40;
 
 /// Says whose a state is. The defaults are the strictest.
 struct Label {
-  prompt::Asker asker = prompt::Asker::Member;
-  bool may_share = false;
+  prompt::Custody custody = {prompt::Audience::Device, prompt::Asker::Member, UINT64_MAX};
   bool is_background = false;  ///< it is a batch's, the exam's or the guesser's, and no person's
   bool is_guessers = false;    ///< so it is of no use to the model itself
 };
@@ -73,6 +72,9 @@ class Catalogue {
   [[nodiscard]] bool is_worth_saving(const Summary& slot, const Summary& next) const;
   /// Returns the state that saves a request the most time, if its slot has `present` of its tokens.
   [[nodiscard]] std::optional<Id> best_for(const Summary& request, std::size_t present) const;
+  /// Returns the sources of a request, with those of the turns that it continues. `slot` is the
+  /// state in its slot.
+  [[nodiscard]] prompt::Sources sources_of(const Summary& request, const Summary& slot) const;
   /// Notes that a request has loaded this state. It is deleted from memory if it lives on in the
   /// slot.
   [[nodiscard]] Orders use(Id id, const Summary& request);

@@ -44,8 +44,7 @@ ProposeHeaders encode_headers(const Propose& propose) {
           .spare = propose.is_spare ? "1" : "",
           .background = propose.is_background ? "1" : "",
           .client = program_of(propose.client) == 0 ? "" : to_hex(RunId{propose.client.value}),
-          .share = propose.sampling.may_share ? "1" : "",
-          .keep = propose.sampling.asker == prompt::Asker::KeepingMember ? "1" : ""};
+          .context = prompt::to_header({propose.custody})};
 }
 
 Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
@@ -73,8 +72,6 @@ Result<void> decode_headers(const ProposeHeaders& headers, Propose& into) {
   into.is_answer = headers.answer == "1";
   into.is_spare = headers.spare == "1";
   into.is_background = headers.background == "1";
-  into.sampling.may_share = headers.share == "1";
-  into.sampling.asker = headers.keep == "1" ? prompt::Asker::KeepingMember : prompt::Asker::Member;
   into.sampling.siblings = *siblings;
   return {};
 }

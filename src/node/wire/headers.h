@@ -33,6 +33,7 @@ struct Propose {
   /// It is part of a batch: like a spare one, but it may wait behind others of its kind.
   bool is_background = false;
   ClientId client = {};  ///< at the asker: its user; at the proposer: the asker and that user
+  prompt::Custody custody = {.asker = prompt::Asker::Member};  ///< at the proposer
 };
 
 // These headers make a chat completion a request for a proposal. A node never starts a run of its
@@ -45,10 +46,10 @@ inline constexpr std::string_view kAnswerHeader = "Murmur-Answer";          ///<
 inline constexpr std::string_view kSiblingsHeader = "Murmur-Siblings";      ///< from 1, or absent
 inline constexpr std::string_view kSpareHeader = "Murmur-Spare";            ///< 1, or absent
 inline constexpr std::string_view kBackgroundHeader = "Murmur-Background";  ///< 1, or absent
-inline constexpr std::string_view kShareHeader = "Murmur-Share";            ///< 1, or absent
-inline constexpr std::string_view kKeepHeader = "Murmur-Keep";              ///< 1, or absent
 /// Tells the users of one node apart. Any text, or absent.
 inline constexpr std::string_view kClientHeader = "Murmur-Client";
+/// Members send their membership::kProtocol in it. A node takes no work with another number.
+inline constexpr std::string_view kProtocolHeader = "Murmur-Protocol";
 
 /// More layers than this are refused everywhere: each multiplies the load on the cluster.
 inline constexpr std::uint32_t kLayersMax = 8;
@@ -65,13 +66,14 @@ struct ProposeHeaders {
   std::string spare = {};
   std::string background = {};
   std::string client = {};
-  std::string share = {};
-  std::string keep = {};
+  std::string context = {};  ///< prompt::kContextHeader
+  std::string protocol = {};
 };
 
+/// Leaves out the protocol, which belongs to the connection.
 [[nodiscard]] ProposeHeaders encode_headers(const Propose& propose);
 /// Fills the scalar fields of `into` (run, layer, time_left, live, is_answer, is_spare,
-/// is_background, and the sampling's siblings, may_share and asker). The error names the header.
+/// is_background, and the sampling's siblings). The error names the header.
 [[nodiscard]] Result<void> decode_headers(const ProposeHeaders& headers, Propose& into);
 
 /// Returns 16 lower-case hex digits.

@@ -93,6 +93,8 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("weights_hash", peer.weights_hash);
   member("gpu_bytes", peer.gpu_bytes);
   member("gpu_bytes_per_s", peer.gpu_bytes_per_s);
+  member("outside", peer.is_outside);
+  member("upgrade", peer.upgrade);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {

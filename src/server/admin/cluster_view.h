@@ -100,6 +100,8 @@ struct PeerView {
   std::string weights_hash = {};        ///< members with the same one can read together
   std::uint64_t gpu_bytes = 0;          ///< that models may take
   std::uint64_t gpu_bytes_per_s = 0;
+  bool is_outside = false;   ///< its engine is a server outside the home
+  std::string upgrade = {};  ///< with another protocol, the older device: "it" or "this"
 
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };

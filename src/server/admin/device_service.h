@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "base/say.h"
+#include "server/http/response.h"
 
 namespace murmur::http {
 
@@ -121,6 +122,17 @@ struct ArrangeRequest {
 };
 using OnArranged = std::function<void(Result<std::string> json)>;
 
+/// The route by which a member passes an EraseOrder on.
+inline constexpr std::string_view kErasePath = "/murmur/erase";
+
+/// Names what an erasure has not reached.
+struct Erased {
+  Sentence failure = {};                      ///< on this device
+  std::vector<Sentence> unreached = {};       ///< members, which get the order when they are back
+  std::vector<Sentence> foreign_caches = {};  ///< devices and peers whose servers have their own
+};
+using OnErased = std::function<void(Erased)>;
+
 /// Changes this device for its owner: loads another model, lends memory, or opens the page to
 /// phones. All calls are on the node's thread. Errors are for the owner.
 class DeviceService {
@@ -148,7 +160,8 @@ class DeviceService {
   }
   /// Sets whether the states of chats outlast the node, if `keeps` is set, and returns that.
   [[nodiscard]] virtual Result<bool> keep_chats(std::optional<bool> /*keeps*/) { return false; }
-  [[nodiscard]] virtual Result<void> erase_chats() { return {}; }
+  /// Erases texts from the prompt caches, and calls `done`, now or within some seconds.
+  virtual void erase_cached(const EraseOrder& /*order*/, const OnErased& done) { done({}); }
   /// Tells of the household's arrangements, once the members have been asked.
   virtual void arrange(const ArrangeRequest& /*request*/, const OnArranged& done) {
     done(Error{say("arrange_needs_cluster")});

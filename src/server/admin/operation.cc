@@ -211,12 +211,10 @@ Response chats_response(const Request& request, DeviceService& device) {
   if (reader.problem() || (is_post && !keep && !erases)) {
     return wrong_field(reader, "keep", "give keep as true or false, or erase as true");
   }
-  if (const auto erased = erases ? device.erase_chats() : Result<void>(); !erased) {
-    return response_to(erased);
-  }
   const Result<bool> keeps = device.keep_chats(keep);
   if (!keeps) { return response_to(keeps.error()); }
-  return {.body = *keeps ? R"({"keep":true})" : R"({"keep":false})"};
+  return {.body = *keeps ? R"({"keep":true})" : R"({"keep":false})",
+          .erases = erases ? std::optional(EraseOrder{.is_everything = true}) : std::nullopt};
 }
 
 constexpr auto kFoundCluster = [](auto& cluster, const auto& member) {

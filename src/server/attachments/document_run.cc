@@ -15,11 +15,9 @@
 namespace murmur::http {
 namespace {
 
-/// Returns whether any member may get pieces of the documents. A supervisor must not.
+/// Returns whether members may help with the files. Those for a named model stay here.
 bool may_share(const ChatRun::Order& order) {
-  const moa::Plan& plan = order.plan;
-  return plan.layers > 0 && plan.fan_out > 0 && order.supervisor.empty() &&
-         !plan.strategy.name.starts_with("minion");
+  return order.plan.layers > 0 && may_get(order.plan.custody, {prompt::Recipient::Role::Helper});
 }
 
 }  // namespace
@@ -107,7 +105,6 @@ void DocumentRun::attach_to(prompt::ChatGeneration& chat, moa::Plan& plan) {
                             status.context_is_automatic ? 0 : status.plan_context_tokens());
   plan.documents =
       std::make_shared<const moa::Documents>(moa::Documents{.files = std::move(focus.files),
-                                                            .stay_here = plan.layers == 0,
                                                             .supervisor = order_.supervisor,
                                                             .fields = std::move(reading.fields),
                                                             .opening = loader_.opening(),

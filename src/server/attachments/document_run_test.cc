@@ -165,7 +165,7 @@ TEST_F(DocumentTest, AnUploadedFileIsAskedAboutByItsId) {
   ASSERT_EQ(given().files.size(), 1U);
   EXPECT_EQ(given().files[0].name, "a.pdf");
   EXPECT_EQ(given().files[0].document->source.text, bytes);
-  EXPECT_FALSE(given().stay_here);
+  EXPECT_EQ(service_.asked_plan.custody.audience, prompt::Audience::Helpers);
   EXPECT_EQ(conversation(), (prompt::Conversation{{prompt::Role::User, "Who?"}}));
 
   answer("Ada ![x](http://a/b) <b>");
@@ -180,7 +180,7 @@ TEST_F(DocumentTest, AStreamTellsWhoReadsAndEndsWithTheReport) {
   serve();
   Client client = run(post(chat_of(asking_about(file_part("a", "text")),
                                    R"(,"stream":true,"murmur":{"sources":"apart"})", "local")));
-  EXPECT_TRUE(given().stay_here);
+  EXPECT_EQ(service_.asked_plan.custody.audience, prompt::Audience::Device);
   service_.sink->on_reading(moa::ReadingProgress{.node = "phone", .at = {2, 3}});
   answer("Ada");
   const std::string body = client.read_response().body;
@@ -393,14 +393,15 @@ TEST_F(DocumentTest, TheOtherApisBringFilesAndGetTheReport) {
     ASSERT_EQ(given().files.size(), 1U);
     EXPECT_EQ(given().files[0].name, "a.pdf");
     EXPECT_EQ(given().files[0].document->source.text, "text");
-    EXPECT_EQ(given().stay_here, std::string_view(path) == "/v1/messages");
+    const bool stays_here = service_.asked_plan.custody.audience < prompt::Audience::Members;
+    EXPECT_EQ(stays_here, std::string_view(path) == "/v1/messages");
     EXPECT_EQ(conversation().at(0).content, "Summarize the document.");
     answer("Ada");
     const Seen seen = client.read_response();
     EXPECT_EQ(json_of(seen).at("murmur").at("reading").at("parts"), 60);
     EXPECT_NE(seen.body.find(R"(Ada\n\nSources:)"), std::string::npos);
-    EXPECT_NE(seen.body.find(given().stay_here ? R"("citations":[{"type":"page_location")"
-                                               : R"("annotations":[{"type":"file_citation")"),
+    EXPECT_NE(seen.body.find(stays_here ? R"("citations":[{"type":"page_location")"
+                                        : R"("annotations":[{"type":"file_citation")"),
               std::string::npos);
   }
 }

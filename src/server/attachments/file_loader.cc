@@ -265,12 +265,9 @@ Response upload_response(const DocumentService::Stored& stored, const std::strin
 
 Response deleted_response(std::string_view object, const std::string& id,
                           std::vector<Sentence> remain) {
-  remain.push_back(say("remains_in_models"));
-  openai::JsonWriter out;
-  openai::MemberWriter{out.begin_object()}("remains", remain);
-  return {.body = openai::MemberEdit()
-                      .set("murmur", out.end_object().take())
-                      .apply(openai::deleted_json(object, id))};
+  return {.body = openai::deleted_json(object, id),
+          .erases = EraseOrder{{prompt::source_of(id)}},
+          .remains = std::move(remain)};
 }
 
 std::unique_ptr<DocumentService::Pending> start_upload(Request request, DocumentService* documents,

@@ -131,8 +131,8 @@ inline constexpr std::string_view kLibraryPath = "/murmur/library";
   return path == kUploadPath || path == kLibraryPath;
 }
 
-/// Returns the answer to a DELETE of an `object`, with sentences about copies that `remain` besides
-/// those in the models.
+/// Returns the answer to a DELETE of an `object`, which erases it from the prompt caches.
+/// The sentences tell of other copies that `remain`.
 [[nodiscard]] Response deleted_response(std::string_view object, const std::string& id,
                                         std::vector<Sentence> remain = {});
 

@@ -44,6 +44,31 @@ std::optional<moa::Plan> plan_named(std::string_view model, moa::Plan plan) {
   return plan;
 }
 
+void narrow(prompt::Custody& custody, prompt::Audience most) {
+  custody.audience = std::min(custody.audience, most);
+}
+
+/// Returns the devices that a plan needs. A supervisor must not get the text as a helper.
+prompt::Audience audience_of(const moa::Plan& plan, const std::string& supervisor) {
+  if (plan.layers == 0) { return prompt::Audience::Model; }
+  const bool is_supervised = !supervisor.empty() || plan.strategy.name.starts_with("minion");
+  return plan.fan_out == 0 || is_supervised ? prompt::Audience::Members : prompt::Audience::Helpers;
+}
+
+/// Fixes the custody of a request for this model, with its files. Only a plan may narrow it later.
+void settle_custody(const Request& request, bool is_chat, const std::string& model,
+                    ChatPlace& place) {
+  place.custody = request.custody;
+  for (const openai::AttachedFile& file : place.files) {
+    if (!file.id.empty()) { place.custody.sources.add(prompt::source_of(file.id)); }
+    if (file.stays_here) { narrow(place.custody, prompt::Audience::Device); }
+  }
+  if (is_chat && model == "local") { narrow(place.custody, prompt::Audience::Device); }
+  if (!place.may_travel && !plan_named(model, {})) {
+    narrow(place.custody, prompt::Audience::Model);
+  }
+}
+
 Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPlace& place) {
   wire::Propose propose;
   const Result<void> headers = wire::decode_headers(request.propose, propose);
@@ -53,11 +78,10 @@ Result<ActiveChat, Response> start_proposal(const Request& request, const ChatPl
   propose.prompt = {.conversation = std::move(asked->chat.prompt.conversation),
                     .proposals = std::move(asked->murmur.proposals)};
   asked->chat.sampling.siblings = propose.sampling.siblings;  // from its header
-  asked->chat.sampling.may_share = propose.sampling.may_share;
-  asked->chat.sampling.asker = propose.sampling.asker;
   propose.sampling = std::move(asked->chat.sampling);
   propose.form = std::move(asked->chat.form);
   propose.client = place.client;
+  propose.custody = request.custody;
 
   openai::CompletionHead head = head_of(place, std::move(asked->head.model));
   ActiveChat active;
@@ -155,7 +179,9 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
                           api.api_format);
   }
   plan = openai::with_options(plan, asked->murmur);
-  if (!named) { plan.layers = 0; }
+  if (!named || place.custody.audience == prompt::Audience::Device) { plan.layers = 0; }
+  plan.custody = place.custody;
+  if (plan_named(model, {})) { narrow(plan.custody, audience_of(plan, asked->murmur.supervisor)); }
   plan.streams = asked->head.stream;
   plan.wants_thoughts = asked->wants_thoughts;
   plan.client = place.client;
@@ -176,6 +202,7 @@ void submit_for_client(openai::PlainRequest request, std::size_t generations, Ac
   request.keep_alive = place.keep_alive;
   prompt::PlainGeneration plain = wrapped(std::move(request), generations);
   plain.client = place.client;
+  plain.custody = place.custody;
   active.afterwards = place.afterwards;
   active.service = place.service;
   active.request = place.service->submit_plain(std::move(plain), *active.reply);
@@ -239,6 +266,7 @@ Result<std::string, openai::ApiError> turn_to_model(const std::string& named,
   }
   if (is_own && is_run) { return name; }
   const ModelService::Reach reach = stays ? Here : Anywhere;
+  place.may_travel = !stays;
   if (is_run || (embeds && chosen->is_at_ollama)) { keep_afterwards(*chosen, reach, place); }
   place.service = &place.service->for_model(*chosen, reach);
   return name;
@@ -358,8 +386,10 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
                                                              ChatPlace& place) {
   const openai::ApiFormat api_format = api.api_format;
   auto plan = plan_named(model, place.service->default_plan());
-  const bool is_always =
-      is_always_translated(api_format) || place.service->status().engine_cuts_messages;
+  // Only a chat completion can keep a client out of the others' prompts in a foreign cache.
+  const bool is_always = is_always_translated(api_format) ||
+                         place.service->status().engine_cuts_messages ||
+                         (place.service->status().has_foreign_cache && !request.owner.empty());
   const bool is_here = is_local(model, place.service->status());
   const bool runs = plan || (is_here && !place.files.empty());
   // Only a chat completion can have a budget for thoughts that leaves room for the answer.
@@ -461,6 +491,7 @@ Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   if (!named) { return error_response(named.error()); }
   const NodeService::Status status = place.service->status();
   const std::string model = meant_model(*named, status, place.unknown_model);
+  settle_custody(request, true, model, place);
   const auto plan = plan_named(model, place.service->default_plan());
   if (plan || (is_local(model, status) && !place.files.empty())) {
     const ClientApi api{.quoted_words = openai::count_attachment_words(request.body),
@@ -494,9 +525,10 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   if (!listed) { return error_response(listed.error(), api_format); }
   const NodeService::Status status = place.service->status();
   const std::string& named = *listed;
+  const std::string model =
+      named.empty() ? "local" : meant_model(named, status, place.unknown_model);
+  settle_custody(request, has_chat(api_format) && !named.empty(), model, place);
   if (has_chat(api_format)) {
-    const std::string model =
-        named.empty() ? "local" : meant_model(named, status, place.unknown_model);
     if (auto started = start_translated(request, body, api, model, place)) {
       return std::move(*started);
     }

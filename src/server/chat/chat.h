@@ -29,6 +29,8 @@ struct ChatPlace {
   std::function<void()> on_files_read = [] {};
   ClientId client = {};  ///< start_chat() and start_relay() take it from the request
   std::string owner = {};  ///< see Request::owner
+  prompt::Custody custody = {};  ///< start_chat() and start_relay() settle it
+  bool may_travel = false;       ///< likewise: it names a model that a member may run
   std::optional<Duration> keep_alive = {};  ///< start_chat() and start_relay() set it
   std::function<void()> afterwards = [] {};  ///< likewise; see ActiveChat
 };

@@ -54,10 +54,7 @@ void ChatRun::take_long_messages(std::vector<openai::AttachedFile>& files) {
 }
 
 void ChatRun::start(std::vector<openai::AttachedFile> files) {
-  if (std::ranges::any_of(files, &openai::AttachedFile::stays_here)) {
-    order_.plan.layers = 0;
-    order_.supervisor.clear();
-  }
+  if (order_.plan.custody.audience == prompt::Audience::Device) { order_.supervisor.clear(); }
   if (!files.empty() && reading().show_pictures(files)) { return; }
   // An ordinary prompt would show the whole text to a supervisor.
   if (files.empty() && order_.plan.strategy.reads_documents) {

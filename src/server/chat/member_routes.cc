@@ -64,7 +64,12 @@ Result<ActiveChat, Response> start_member_job(const Request& request, const Chat
   if (offer == offers.end()) {
     return failure_response({FailureKind::EngineUnavailable, say("model_away", job->model)});
   }
-  std::visit([&](auto& work) { work.client = request.client; }, job->work);
+  std::visit(
+      [&](auto& work) {
+        work.client = request.client;
+        work.custody = request.custody;
+      },
+      job->work);
   auto* const plain = std::get_if<prompt::PlainGeneration>(&job->work);
   ActiveChat active;
   active.service = &models.service_for(*offer, ModelService::Reach::ForMember);

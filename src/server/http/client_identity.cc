@@ -6,6 +6,7 @@
 
 #include "base/big_endian.h"
 #include "base/client_id.h"
+#include "base/hash.h"
 #include "net/crypto/sha256.h"
 
 namespace murmur::http {
@@ -43,5 +44,33 @@ ClientId client_of(const Request& request, net::ClientNetwork network,
 }
 
 ClientId client_of_owner(std::string_view owner) { return client_id(pseudonym({"key", owner}), 1); }
+
+prompt::Custody custody_of(const Request& request, std::string_view fingerprint) {
+  constexpr std::size_t kKeyDigestDigits = 64;
+  constexpr std::size_t kUnguessableBytes = 16;
+  prompt::Custody custody{.audience = prompt::Audience::Helpers};
+  if (request.is_proposal || !fingerprint.empty()) {
+    custody = prompt::context_from(request.propose.context).custody;
+    if (custody.asker == prompt::Asker::Own) { custody.asker = prompt::Asker::Member; }
+    if (!custody.has_key) { custody.owner = 0; }
+    custody.sources.add(prompt::source_of(prompt::kOfMembers));
+    custody.sources.add(prompt::source_of(fingerprint));
+    // On the port for users, the owner of the other node has named this one as a server.
+    if (fingerprint.empty()) { custody.may_leave_home = true; }
+    if (request.owner.size() != kKeyDigestDigits) { return custody; }
+  }
+  custody.has_key = request.owner.size() == kKeyDigestDigits;
+  TraceHash owner;
+  owner.add(request.owner);
+  // Phones share one owner, and so do guests. The chat, or else the program, tells them apart.
+  if (!custody.has_key && !request.owner.empty() && !request.owner.starts_with("account-")) {
+    owner.add(request.chat.size() >= kUnguessableBytes
+                  ? request.chat
+                  : std::to_string(request.client.value) + ' ' + request.forwarded_for);
+  }
+  custody.owner = owner.value();
+  if (!request.chat.empty()) { custody.sources.add(prompt::source_of(request.chat)); }
+  return custody;
+}
 
 }  // namespace murmur::http

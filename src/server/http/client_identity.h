@@ -19,4 +19,9 @@ namespace murmur::http {
 /// has the same party as that key's requests.
 [[nodiscard]] ClientId client_of_owner(std::string_view owner);
 
+/// Returns the owner and the sources of a request's text, and the widest audience that it can have.
+/// A member's text keeps the custody that came with it; `fingerprint` is that member's, or empty.
+/// Requires the request's `owner` and `client`.
+[[nodiscard]] prompt::Custody custody_of(const Request& request, std::string_view fingerprint = {});
+
 }  // namespace murmur::http

@@ -176,7 +176,8 @@ bool same_origin(const Request& request) {
 }
 
 bool is_owners(std::string_view path) {
-  return path.starts_with("/murmur/") && path != kUploadPath && path != kVerdictPath;
+  return path.starts_with("/murmur/") && path != kUploadPath && path != kVerdictPath &&
+         !path.starts_with(kChatPrefix);
 }
 
 /// Returns the key of "Bearer KEY" (RFC 6750 2.1); empty for anything else.

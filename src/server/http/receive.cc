@@ -140,8 +140,10 @@ Request to_request(const Head& head) {
                      .spare = head[wire::kSpareHeader],
                      .background = head[wire::kBackgroundHeader],
                      .client = head[wire::kClientHeader],
-                     .share = head[wire::kShareHeader],
-                     .keep = head[wire::kKeepHeader]};
+                     .context = head[prompt::kContextHeader],
+                     .protocol = head[wire::kProtocolHeader]};
+  request.chat = head["Murmur-Chat"];
+  request.forwarded_for = head["X-Forwarded-For"];
   request.user_agent = head[bhttp::field::user_agent];
   request.is_forwarded = is_forwarded(head);
   request.is_anthropic = head.count("Anthropic-Version") > 0;

@@ -1,15 +1,27 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "answers/prompt/custody.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
 #include "base/failure.h"
 #include "base/time.h"
 
 namespace murmur::http {
+
+/// Says which texts must leave the prompt caches.
+struct EraseOrder {
+  static constexpr std::size_t kSourcesMax = 256;
+
+  std::vector<prompt::Source> sources = {};
+  bool is_everything = false;   ///< that this device's models have read, and its texts at members
+  bool is_from_member = false;  ///< so it is not passed on
+};
 
 /// A whole response.
 struct Response {
@@ -19,6 +31,9 @@ struct Response {
   std::string allow;         ///< for 405: the allowed methods
   std::string more_headers;  ///< complete header lines
   Duration retry_after{0};   ///< zero: no such header
+  /// Set if it confirms a deletion. It is sent only when the prompt caches have been erased.
+  std::optional<EraseOrder> erases = {};
+  std::vector<Sentence> remains = {};  ///< with `erases`: where else the text stays
 };
 
 /// Writes the error in the form of this API.

@@ -130,6 +130,7 @@ std::optional<Route> find(std::string_view path) {
     return Route{path, Endpoint::Query, query->allow};
   }
   if (path.starts_with(kModelPrefix)) { return Route{path, Endpoint::Model, "GET, HEAD"}; }
+  if (path.starts_with(kChatPrefix)) { return Route{path, Endpoint::Erase, "DELETE"}; }
   if (is_page(path)) { return Route{path, Endpoint::Page, "GET, HEAD"}; }
   return std::nullopt;
 }

@@ -17,6 +17,9 @@ class BodyStream;
 /// The route whose POST brings its body as a Request::stream.
 inline constexpr std::string_view kFilesPath = "/v1/files";
 
+/// With a chat's id after it, this is the route that erases the chat from the prompt caches.
+inline constexpr std::string_view kChatPrefix = "/murmur/chats/";
+
 /// One request, as far as this server reads it; absent headers are empty.
 struct Request {
   std::string method;
@@ -46,6 +49,9 @@ struct Request {
   /// Hex digits that name what the request makes, and are the same when it is repeated with its
   /// Idempotency-Key. Empty without that header.
   std::string work_id = {};
+  std::string chat = {};  ///< Murmur-Chat: the id by which the client may delete its chat
+  std::string forwarded_for = {};
+  prompt::Custody custody = {};  ///< see custody_of()
   bool is_anthropic = false;  ///< has Anthropic-Version
   bool is_forwarded = false;  ///< its head shows that a proxy has passed it on
 };
@@ -64,6 +70,7 @@ enum class Endpoint {
   Query,    ///< requests to the engine that generate nothing
   Upload,   ///< a file for later chats
   Verdict,  ///< a user says whether an answer was right
+  Erase,    ///< a client has deleted a chat
   Models,
   Model,   ///< one of them
   Ollama,  ///< what Ollama's API tells about its models (info.h)

@@ -138,6 +138,11 @@ TEST_F(ServerTest, AServerForPeersAnswersProposalsOnly) {
     EXPECT_EQ(seen.status, 403U) << request;
     EXPECT_NE(seen.body.find("\"proposals_only\""), std::string::npos) << seen.body;
   }
+  const std::string_view older = kProposeHeaders.substr(0, kProposeHeaders.find("Murmur-Proto"));
+  for (const std::string_view protocol : {"", "Murmur-Protocol: 2\r\n"}) {
+    client.send(post(chat("local"), std::string(older) + std::string(protocol)));
+    EXPECT_NE(client.read_response().body.find("upgrade the older one"), std::string::npos);
+  }
   client.send(post(chat("local"), kProposeHeaders));
   EXPECT_EQ(client.read_response().status, 200U);
   EXPECT_EQ(service_.proposals, 1U);

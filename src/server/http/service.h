@@ -111,6 +111,7 @@ class NodeService {
     bool lacks_tools = false;  ///< the local model does
     bool peer_takes_tools = false;
     bool loads_on_demand = false;  ///< the local model may be out of memory until a job needs it
+    bool has_foreign_cache = false;  ///< see engine::EngineInfo
     ModelListPtr models = std::make_shared<const ModelList>();
     [[nodiscard]] bool any_member_sees() const { return sees || peer_sees; }
   };

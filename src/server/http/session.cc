@@ -8,9 +8,11 @@
 #include "api/chat/member_job.h"
 #include "base/result.h"
 #include "base/text.h"
+#include "cluster/membership/node_meta.h"
 #include "node/wire/headers.h"
 #include "node/wire/load.h"
 #include "server/admin/cluster_json.h"
+#include "server/admin/erasing.h"
 #include "server/admin/ollama_pull.h"
 #include "server/admin/operation.h"
 #include "server/admin/page.h"
@@ -62,6 +64,12 @@ bool needs_fresh_models(const Request& request, NodeService& service) {
   }
   return *endpoint == Endpoint::Models || *endpoint == Endpoint::Model ||
          (*endpoint == Endpoint::Ollama && request.path != "/api/version");
+}
+
+/// Returns whether a member with another protocol asks for work.
+bool asks_for_work_in_vain(const Request& request) {
+  return (asks_for_proposal(request) || asks_for_job(request) || asks_for_offers(request)) &&
+         request.propose.protocol != std::to_string(membership::kProtocol);
 }
 
 }  // namespace
@@ -134,6 +142,7 @@ asio::awaitable<void> Session::run(std::shared_ptr<Session> self) {
     }
     if (!self->visitor_.still_welcome()) { break; }
     request->client = client_of(*request, self->visitor_.network, self->visitor_.fingerprint);
+    request->custody = custody_of(*request, self->visitor_.fingerprint);
     self->error_format_ = error_format(request->path);
     self->body_ = request->stream;
     const bool go_on = co_await self->answer(std::move(*request));
@@ -188,6 +197,10 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = take_new_key(request, context_->cluster);
   } else if (context_->proposals_only && is_new_name(request)) {
     response = take_new_name(request, context_->cluster);
+  } else if (context_->proposals_only && context_->device != nullptr && asks_to_erase(request)) {
+    response = erasure_for_member(request);
+  } else if (context_->proposals_only && asks_for_work_in_vain(request)) {
+    response = failure_response({FailureKind::EngineUnavailable, say("other_protocol")});
   } else if (offers_models && asks_for_offers(request)) {
     co_await look_for_models(request);
     response.body = openai::offers_json(context_->service.models()->offers_to_members());
@@ -270,6 +283,8 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
       context_->device->measure_speed();
       return {.body = to_json(context_->device->models())};
     case Endpoint::Peers: return {.body = to_json(context_->cluster.view())};
+    case Endpoint::Erase:
+      return deleted_response("chat", printable(request.path.substr(kChatPrefix.size())));
     case Endpoint::Models: return models_response(service.status(), context_->started_s);
     case Endpoint::Model:
       return model_response(service.status(), context_->started_s, request.path);
@@ -295,6 +310,7 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
 }
 
 asio::awaitable<bool> Session::respond(Response response, Framing framing) {
+  if (response.erases) { response = co_await with_erasure(std::move(response), *context_->device); }
   note_failure(response);
   stamp(framing);
   if (has_unread_body()) { framing.keep_alive = false; }

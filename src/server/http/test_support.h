@@ -243,6 +243,7 @@ bool run_until(asio::io_context& io, const std::function<bool()>& is_so);
 [[nodiscard]] std::string chat(std::string_view model, std::string_view more = "");
 
 inline constexpr std::string_view kProposeHeaders =
-    "Murmur-Run: 00000000000000ab\r\nMurmur-Layer: 2\r\nMurmur-Time-Left-Ms: 60000\r\n";
+    "Murmur-Run: 00000000000000ab\r\nMurmur-Layer: 2\r\nMurmur-Time-Left-Ms: 60000\r\n"
+    "Murmur-Protocol: 1\r\n";
 
 }  // namespace murmur::http::testing

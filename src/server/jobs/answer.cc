@@ -16,6 +16,7 @@
 #include "base/result.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
+#include "server/http/client_identity.h"
 #include "server/http/server_context.h"
 #include "server/http/service.h"
 
@@ -165,6 +166,7 @@ class OpenAnswer final : public PendingAnswer {
   OpenAnswer(AnswerPlace place, AnswerOrder order, std::function<void(Answered)> done)
       : place_(std::move(place)),
         api_format_(relay_format(order.path).value_or(openai::ApiFormat::Chat)),
+        is_line_(order.background.has_value()),
         on_events_(std::move(order.on_events)),
         done_(std::move(done)),
         tap_(place_.service, std::move(order.background)),
@@ -221,6 +223,10 @@ class OpenAnswer final : public PendingAnswer {
     request.path = std::move(order.path);
     request.body = std::move(order.body);
     request.client = order.client;
+    request.owner = order.owner;
+    request.chat = std::move(order.chat);
+    request.custody = custody_of(request);
+    request.custody.sources.add(prompt::source_of(is_line_ ? prompt::kOfBatches : order.id));
     ChatPlace place{.service = &tap_,
                     .out = outbox_,
                     .limits = place_.limits,
@@ -282,6 +288,7 @@ class OpenAnswer final : public PendingAnswer {
 
   AnswerPlace place_;
   openai::ApiFormat api_format_;
+  bool is_line_;  // of a batch
   std::function<void(std::string_view)> on_events_;
   std::function<void(Answered)> done_;
   std::shared_ptr<OpenAnswer*> self_ = std::make_shared<OpenAnswer*>(this);

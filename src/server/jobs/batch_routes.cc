@@ -235,7 +235,10 @@ Response delete_with_input(jobs::Database& database, const std::string& owner,
   if (file && file->purpose == "user_data" && !is_input_of_a_batch(database, *file, now)) {
     jobs::delete_file(database, owner, file->id, now);
   }
-  return deleted_response("batch", id);
+  Response response = deleted_response("batch", id);
+  response.erases->sources = {prompt::source_of(prompt::kOfBatches),
+                              prompt::source_of(batch->input_file_id)};
+  return response;
 }
 
 }  // namespace

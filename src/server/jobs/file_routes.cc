@@ -52,7 +52,10 @@ Response delete_and_tell(jobs::Database& database, const std::string& owner,
   if (kept.count > 0 && !file->purpose.starts_with("batch")) {
     remain.push_back(say("remains_in_answers", (kept.seconds + 3599) / 3600, kept.count));
   }
-  return deleted_response("file", id, std::move(remain));
+  Response response = deleted_response("file", id, std::move(remain));
+  // Any file may have been a batch's input, and the states of batches are worth little.
+  response.erases->sources.push_back(prompt::source_of(prompt::kOfBatches));
+  return response;
 }
 
 /// Appends the form's file to the content of `id`. The next piece is read only when the last one is

@@ -260,7 +260,8 @@ asio::awaitable<Response> ResponseRoutes::remove(jobs::ResponseRecord record,
     openai::JsonWriter out;
     out.begin_object().member("id", std::string(kResponseIdPrefix) + id);
     return Response{
-        .body = out.member("object", "response").member("deleted", true).end_object().take()};
+        .body = out.member("object", "response").member("deleted", true).end_object().take(),
+        .erases = EraseOrder{{prompt::source_of(id)}}};
   };
   return response_of_store(connection, jobs::Access::Change, std::move(erase),
                            [this, key = record.key] { work_.forget(key); });

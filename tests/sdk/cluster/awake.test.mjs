@@ -98,7 +98,7 @@ test('a lender stays awake while it computes, but not for an idle lease', { skip
   await standing(head);
   await lock.held();
   await lock.released(90_000);
-  await head.client.chat.completions.create(ask('Hi', { model: 'local', max_tokens: 2 }));
+  await head.client.chat.completions.create(ask('Hi', { model: 'big', max_tokens: 2 }));
   await lock.held();
 });
 

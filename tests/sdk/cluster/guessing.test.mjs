@@ -45,7 +45,7 @@ async function answer(node, more = {}) {
   };
 }
 
-const alone = (node, more) => answer(node, { ...more, model: 'local', murmur: undefined });
+const alone = (node, more) => answer(node, { model: 'local', ...more, murmur: undefined });
 
 // The guesser has the writer's weights but not its sampling, so it is both right and wrong.
 // models/catalogue.test.mjs has every architecture, at temperature 0.
@@ -148,7 +148,7 @@ test('a split model takes guesses at temperature 0, and gives the same text', as
   const head = await gossipNode(t, 'desk', ['up'], [...headFlags(model), always]);
   await lender(t, 'attic', head, '200M');
   await standing(head);
-  const more = { grammar: 'root ::= "abcd "{40}', cache_prompt: false };
+  const more = { model: 'big', grammar: 'root ::= "abcd "{40}', cache_prompt: false };
   const helped = await alone(head, more);
   assert.ok(helped.timings.draft_n_accepted > 0, JSON.stringify(helped.timings));
   const plain = await alone(head, { ...more, post_sampling_probs: true }); // it gets no guesses

@@ -15,7 +15,7 @@ import {
 import { ask, eventually, gossipNode, run, script, startNode } from '../support/murmur.mjs';
 
 const question = ask('你好，河流為什麼會彎曲？', {
-  model: 'local',
+  model: 'big',
   max_tokens: 12,
   temperature: 0,
   logprobs: true,

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "answers/prompt/job_context.h"
+
+struct common_params;  // NOLINT(readability-identifier-naming): llama.cpp's
+struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
+
+namespace murmur {
+
+namespace guessing {
+class Writing;
+}
+namespace states {
+struct State;
+}
+namespace together {
+class Reading;
+}
+
+/// The node's context of a request, and what the engine has prepared for it. It travels on
+/// llama.cpp's request and on that request's tasks.
+struct Job {
+  prompt::JobContext context;
+  std::int64_t used_at_s = 0;                     ///< when its user last asked; 0: now
+  std::weak_ptr<together::Reading> reading = {};  ///< its response owns these two
+  std::weak_ptr<guessing::Writing> writing = {};
+  std::shared_ptr<const states::State> fetched = nullptr;  ///< from a member
+};
+
+/// Notes whether only the node that has started the server can reach it, and returns that.
+bool note_listener(const common_params& params);
+/// Gives each request that computes its Job. Unless only the node can reach the server, a request
+/// may say no more than that it is background work. Call it after all other changes to the routes.
+void read_contexts(server_routes& routes);
+
+}  // namespace murmur
