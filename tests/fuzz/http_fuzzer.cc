@@ -50,6 +50,7 @@ class Conversation {
                                                                          .ids = Rng(1)});
     http::Visitor visitor;
     visitor.from_this_machine = true;
+    visitor.account = 0;  // root
     tasks_.spawn(http::Session::run(
         std::make_shared<http::Session>(std::move(theirs), context_, std::move(visitor))));
   }

@@ -9,7 +9,8 @@ import { DevicesView } from './devices/devices_view.tsx';
 import { isSettingUp, Setup } from './devices/setup.tsx';
 import { type Language, language, languages, setLanguage, words } from './language.ts';
 import { ModelsView } from './models/models_view.tsx';
-import { isLocal, keyWanted, useKey } from './node.ts';
+import { isLocal, isOnOwnMachine, keyWanted, notOwner, useKey } from './node.ts';
+import { Why } from './saying.tsx';
 
 /** The view that is shown, which the address names, so that the browser's back button works. */
 const place = signal(location.hash);
@@ -97,11 +98,17 @@ export function App() {
       <Header />
       {isLost.value && !keyWanted.value && !isSettingUp() && (
         <p class="notice" role="alert">
-          {isLocal ? words.value.lost : words.value.lostOnPhone}
+          {isOnOwnMachine ? words.value.lost : words.value.lostOnPhone}
         </p>
       )}
       {isLocal && <JoinRequests />}
-      {keyWanted.value ? <KeyForm /> : <View />}
+      {notOwner.value && (View === DevicesView || View === ModelsView) && (
+        <div class="notice" role="status">
+          <Why failure={notOwner.value} />
+        </div>
+      )}
+      {/* The key draws the view anew, without its controls, when the node has refused them. */}
+      {keyWanted.value ? <KeyForm /> : <View key={isLocal} />}
       <DropZone />
     </>
   );

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { createParser } from 'eventsource-parser';
 import type { Batch, Order } from './batches/batch.ts';
-import { type Coded, type ErrorBody, type Failure, NodeError } from './coded.ts';
+import { type Coded, type ErrorBody, type Failure, failureOf, NodeError } from './coded.ts';
 
 const keptKey = 'murmur.key';
 /** Why the page asks for a key; undefined: it needs none. */
@@ -144,9 +144,22 @@ function send<Reply>(path: string, body: Blob | FormData, { signal, onProgress }
   });
 }
 
+/** Returns this browser's secret, which keeps others from getting the ids of its documents. */
+function salt(): string {
+  const kept = localStorage.getItem('murmur.salt');
+  if (kept) return kept;
+  const made = crypto.getRandomValues(new BigUint64Array(2)).join('-');
+  localStorage.setItem('murmur.salt', made);
+  return made;
+}
+
 /** Gives the node a document to read. */
 export const upload = (name: string, bytes: Blob, options: UploadOptions = {}) =>
-  send<Uploaded>(`/murmur/documents?name=${encodeURIComponent(name)}`, bytes, options);
+  send<Uploaded>(
+    `/murmur/documents?name=${encodeURIComponent(name)}&salt=${salt()}`,
+    bytes,
+    options,
+  );
 
 export interface Library {
   id: string;
@@ -177,8 +190,11 @@ export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {
   yield* eventsOf(await request('/murmur/events', { signal }));
 }
 
-/** Whether the page is on the node's own machine; only there it can change the node. */
-export const isLocal = /^(localhost|127\.|\[::1\])/.test(location.hostname);
+export const isOnOwnMachine = /^(localhost|127\.|\[::1\])/.test(location.hostname);
+/** Whether the page may change the node: on the node's own machine, unless `notOwner` is set. */
+export let isLocal = isOnOwnMachine;
+/** Why the node does not let this browser's account change it. */
+export const notOwner = signal<Failure | undefined>(undefined);
 
 async function post(path: string, what: object): Promise<unknown> {
   const response = await request(path, {
@@ -203,7 +219,17 @@ export async function phoneLink(): Promise<string> {
 }
 
 /** Returns how far the device has come in getting a cluster. Requires isLocal. */
-export const setupState = async (): Promise<unknown> => (await request('/murmur/setup')).json();
+export async function setupState(): Promise<unknown> {
+  try {
+    return await (await request('/murmur/setup')).json();
+  } catch (error) {
+    if (error instanceof NodeError && error.code === 'not_owner') {
+      isLocal = false;
+      notOwner.value = failureOf(error);
+    }
+    throw error;
+  }
+}
 
 export const look = async (path: `/murmur/${string}`): Promise<unknown> =>
   (await request(path)).json();
@@ -241,6 +267,28 @@ export async function offeredNames(): Promise<{ plans: string[]; models: string[
 const batchPath = (id: string) => `/v1/batches/${encodeURIComponent(id)}`;
 const filePath = (id: string) => `/v1/files/${encodeURIComponent(id)}`;
 
+// A node lists no batches to other machines without a key, so the browser keeps the ids of those
+// that it has started, the newest first.
+const keptBatches = 'murmur.batches';
+const ownBatches = () => localStorage.getItem(keptBatches)?.match(/\S+/g) ?? [];
+let isListed = false;
+
+function keepOwnBatches(edit: (ids: string[]) => string[]) {
+  const idsMax = 1000;
+  localStorage.setItem(keptBatches, edit(ownBatches()).slice(0, idsMax).join(' '));
+}
+
+/** Returns one of those batches, or nothing if it has expired or was deleted. */
+async function ownBatch(id: string): Promise<Batch[]> {
+  try {
+    return [(await (await request(batchPath(id))).json()) as Batch];
+  } catch (error) {
+    if (!(error instanceof NodeError) || error.code !== 'batch_not_found') throw error;
+    keepOwnBatches((ids) => ids.filter((it) => it !== id));
+    return [];
+  }
+}
+
 /** Gives the node a file and starts a batch on it. If the batch is refused, deletes the file. */
 export async function startBatch(file: File, order: Order, options: UploadOptions) {
   const form = new FormData();
@@ -251,7 +299,9 @@ export async function startBatch(file: File, order: Order, options: UploadOption
     const metadata = { murmur_upload: 'page' };
     // A household may need more than a day.
     const batch = { ...order, input_file_id: id, completion_window: '720h', metadata };
-    return (await post('/v1/batches', batch)) as Batch;
+    const started = (await post('/v1/batches', batch)) as Batch;
+    if (!isListed) keepOwnBatches((ids) => [started.id, ...ids]);
+    return started;
   } catch (error) {
     // Without a reply, the batch may exist and need its file.
     if (error instanceof NodeError && error.status)
@@ -264,7 +314,16 @@ export async function startBatch(file: File, order: Order, options: UploadOption
 export async function listBatches(limit: number, after?: string) {
   const query = new URLSearchParams({ limit: String(limit), ...(after && { after }) });
   const response = await request(`/v1/batches?${query}`);
-  return (await response.json()) as { data: Batch[]; has_more: boolean };
+  const list = (await response.json()) as {
+    data: Batch[];
+    has_more: boolean;
+    murmur?: { unlisted?: string };
+  };
+  isListed = !list.murmur?.unlisted;
+  if (isListed) return list;
+  const older = ownBatches().slice(ownBatches().indexOf(after ?? '') + 1);
+  const found = await Promise.all(older.slice(0, limit).map(ownBatch));
+  return { data: found.flat(), has_more: older.length > limit };
 }
 
 /** Returns how far the node is with getting its model, if one is on its way. */
@@ -292,6 +351,7 @@ export const cancelBatch = (id: string) => post(`${batchPath(id)}/cancel`, {}) a
 /** Deletes a batch, and its file of request lines if the page or the command has uploaded that. */
 export async function deleteBatch({ id, input_file_id: file, metadata, murmur }: Batch) {
   await request(batchPath(id), { method: 'DELETE' });
+  if (!isListed) keepOwnBatches((ids) => ids.filter((it) => it !== id));
   if (!murmur.task && Object.keys(metadata ?? {}).some((key) => key.startsWith('murmur')))
     await request(filePath(file), { method: 'DELETE' }).catch(() => undefined); // it may be gone
 }

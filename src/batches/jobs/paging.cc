@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "batches/jobs/owners.h"
+
 namespace murmur::jobs {
 
 void keep_place(Database& database, const std::string& table, const std::string& id) {
@@ -17,12 +19,13 @@ void keep_place(Database& database, const std::string& table, const std::string&
 std::int64_t place_of(Database& database, const std::string& table, const std::string& owner,
                       const std::string& id) {
   if (id.empty()) { return 0; }
-  const std::int64_t key =
-      database.number("SELECT key FROM " + table + " WHERE id = ? AND owner = ?", id, owner);
+  const std::int64_t key = database.number(
+      "SELECT key FROM " + table + " WHERE id = ?1 AND " + within_reach(), id, owner);
   if (key != 0) { return key; }
   const auto& places = database.deleted_rows();
   const auto kept = std::ranges::find(places, id, &Database::DeletedRow::id);
-  return kept != places.end() && kept->owner == owner ? kept->key : 0;
+  if (kept == places.end()) { return 0; }
+  return kept->owner == owner || (owner.empty() && kept->owner == kGuests) ? kept->key : 0;
 }
 
 std::string page_clause(const Page& page) {

@@ -5,6 +5,7 @@
 
 #include "batches/jobs/batch_work.h"
 #include "batches/jobs/contents.h"
+#include "batches/jobs/owners.h"
 #include "batches/jobs/paging.h"
 
 namespace murmur::jobs {
@@ -15,12 +16,13 @@ constexpr std::array<std::string_view, 8> kStatusNames{"validating", "in_progres
                                                        "expired",    "cancelled"};
 
 /// Takes the owner as ?2 and the time as ?3.
-constexpr const char* kVisibleBatches =
-    "SELECT key FROM batches WHERE owner = ?2 AND kept_until > ?3";
+std::string visible_batches() {
+  return "SELECT key FROM batches WHERE kept_until > ?3 AND " + within_reach();
+}
 
 std::int64_t visible_key(Database& database, const std::string& owner, const std::string& id,
                          std::int64_t now) {
-  return database.number(std::string(kVisibleBatches) + " AND id = ?1", id, owner, now);
+  return database.number(visible_batches() + " AND id = ?1", id, owner, now);
 }
 
 void read_details(Database& database, std::int64_t key, BatchRecord& batch) {
@@ -168,7 +170,7 @@ std::optional<BatchRecord> find_batch(Database& database, const std::string& own
 
 Listed<BatchRecord> list_batches(Database& database, const std::string& owner, const Page& page,
                                  std::int64_t now) {
-  const std::string sql = kVisibleBatches + page_clause(page);
+  const std::string sql = visible_batches() + page_clause(page);
   const std::int64_t after = place_of(database, "batches", owner, page.after);
   return read_page<BatchRecord>(
       database.query(sql, after, owner, now), page, [&database](const Rows& row) {

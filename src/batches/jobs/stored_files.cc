@@ -1,6 +1,7 @@
 #include "batches/jobs/stored_files.h"
 
 #include "batches/jobs/contents.h"
+#include "batches/jobs/owners.h"
 #include "batches/jobs/paging.h"
 #include "batches/jobs/stored_batches.h"
 
@@ -8,9 +9,11 @@ namespace murmur::jobs {
 namespace {
 
 /// Takes the owner as ?2 and the time as ?3.
-constexpr const char* kVisibleFiles =
-    "SELECT id, owner, filename, purpose, bytes, created_at, expires_at FROM files "
-    "WHERE owner = ?2 AND expires_at > ?3";
+std::string visible_files() {
+  return "SELECT id, owner, filename, purpose, bytes, created_at, expires_at FROM files "
+         "WHERE expires_at > ?3 AND " +
+         within_reach();
+}
 
 FileRecord file_of(const Rows& row) {
   return {row.text(0),   row.text(1),   row.text(2),  row.text(3),
@@ -38,14 +41,13 @@ void add_file(Database& database, const FileRecord& file) {
 
 std::optional<FileRecord> find_file(Database& database, const std::string& owner,
                                     const std::string& id, std::int64_t now) {
-  Rows rows = database.query(std::string(kVisibleFiles) + " AND id = ?1", id, owner, now);
+  Rows rows = database.query(visible_files() + " AND id = ?1", id, owner, now);
   return rows.next() ? std::optional(file_of(rows)) : std::nullopt;
 }
 
 Listed<FileRecord> list_files(Database& database, const std::string& owner,
                               const std::string& purpose, const Page& page, std::int64_t now) {
-  const std::string sql =
-      std::string(kVisibleFiles) + " AND ?4 IN ('', purpose)" + page_clause(page);
+  const std::string sql = visible_files() + " AND ?4 IN ('', purpose)" + page_clause(page);
   const std::int64_t after = place_of(database, "files", owner, page.after);
   return read_page<FileRecord>(database.query(sql, after, owner, now, purpose), page, file_of);
 }

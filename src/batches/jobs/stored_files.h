@@ -10,7 +10,7 @@
 #include "batches/jobs/database.h"
 
 // Uploaded files and the results of batches. Each function is for a piece of work of Store.
-// `owner` stands for an API key; it is empty on a node without keys. Times are Unix seconds.
+// `owner` is an http::Request::owner, and owners.h says what it reaches. Times are Unix seconds.
 namespace murmur::jobs {
 
 /// How long files and ended batches are kept, unless their owner asks for less.

@@ -3,6 +3,8 @@
 #include <string_view>
 #include <utility>
 
+#include "batches/jobs/owners.h"
+
 namespace murmur::jobs {
 namespace {
 
@@ -58,8 +60,8 @@ ResponseRecord add_response(Database& database, ResponseRecord response,
 std::optional<ResponseRecord> find_response(Database& database, const std::string& owner,
                                             const std::string& id, std::int64_t now) {
   Rows row = database.query(
-      select_responses("id = ? AND owner = ? AND (expires_at IS NULL OR expires_at > ?)"), id,
-      owner, now);
+      select_responses("id = ?1 AND (expires_at IS NULL OR expires_at > ?3) AND " + within_reach()),
+      id, owner, now);
   if (!row.next()) { return std::nullopt; }
   return response_in(row);
 }

@@ -1,7 +1,6 @@
 #include "cli/ask/node_request.h"
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
@@ -21,8 +20,6 @@
 #include "daemon/settings/data_folder.h"
 #include "daemon/settings/node_config.h"
 #include "models/names.h"
-#include "platform/file.h"
-#include "platform/terminal.h"
 
 namespace murmur::cli {
 namespace {
@@ -231,13 +228,7 @@ bool may_destroy(const std::string& command, const NodeFlags& flags) {
   const auto owner = flags.url.empty() ? owner_of_usual_node() : std::nullopt;
   if (!owner) { return true; }
   (void)report(command, belongs_to(*owner), kDone);
-  if (owner->is_service || platform::is_root()) { return true; }
-  if (platform::is_in_foreground()) {
-    Output(platform::kErrors).write("This cannot be undone there. Type yes to go on: ");
-    std::array<char, 64> typed{};
-    (void)platform::read_some(platform::kInput, std::span(typed).first(typed.size() - 1));
-    if (trimmed(typed.data()) == "yes") { return true; }
-  }
+  if (platform::kTellsAccounts) { return true; }
   (void)report(
       command,
       std::string("nothing was changed; if you mean that node, add --node ") + kDefaultNode,

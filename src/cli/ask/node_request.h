@@ -91,8 +91,8 @@ struct NodeHealth {
 [[nodiscard]] std::string belongs_to(const platform::OtherAccount& owner);
 /// Says so if the command has come upon another account's node. Call it before storing there.
 void tell_whose_node(const std::string& command, const NodeFlags& flags);
-/// Does the same before what cannot be undone, and asks whether to go on. Root is not asked, nor
-/// are the users of the system's service. Returns false after it has reported the refusal.
+/// Does the same before what cannot be undone. Where that node cannot tell accounts apart, and so
+/// would obey, reports a refusal and returns false.
 [[nodiscard]] bool may_destroy(const std::string& command, const NodeFlags& flags);
 
 }  // namespace murmur::cli

@@ -264,6 +264,7 @@ BatchReply<std::vector<BatchStatus>> BatchClient::list(
     if (!page) { return page.error(); }
     openai::JsonReader json(*page, kBatchReplyLimits);
     const openai::Field data = json.root()["data"];
+    why_unlisted_ = json.root().child("murmur").child("unlisted").if_text().value_or("");
     for (const openai::Field& item : data.items(data.size())) {
       batches.push_back(read_batch_status(item));
       if (is_last(batches.back())) { return batches; }

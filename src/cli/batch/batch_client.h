@@ -53,6 +53,8 @@ class BatchClient {
   /// Returns the batches, newest first, up to the first one for which `is_last` holds.
   [[nodiscard]] Reply<std::vector<BatchStatus>> list(
       const std::function<bool(const BatchStatus&)>& is_last);
+  /// Returns why the node kept its batches out of the last list; empty if it did not.
+  [[nodiscard]] const std::string& why_unlisted() const { return why_unlisted_; }
   [[nodiscard]] Reply<BatchStatus> get(const std::string& id);
   /// Uploads the input, and creates its batch.
   [[nodiscard]] Reply<BatchStatus> create(const BatchInput& input, const std::string& models);
@@ -76,6 +78,7 @@ class BatchClient {
   net::HttpClient client_;
   std::function<void(const std::string&)> note_;
   bool has_answered_ = false;
+  std::string why_unlisted_;
 };
 
 }  // namespace murmur::cli

@@ -129,7 +129,7 @@ class BatchRun {
     const auto batches = client_.list([](const BatchStatus&) { return false; });
     if (!batches) { return failed(batches.error()); }
     if (batches->empty()) {
-      view_.say("this node has no batch");
+      view_.say(client_.why_unlisted().empty() ? "this node has no batch" : client_.why_unlisted());
     } else {
       Output& output = command_.output;
       output.write(batch_table(*batches, std::time(nullptr), output.table_columns()));
@@ -255,10 +255,11 @@ class BatchRun {
     const int code = command_.interrupt.raised() ? killed_by(command_.interrupt.signal())
                                                  : report("batch", failure);
     if (running_id_.empty() || failure.status == 404) { return code; }
-    const bool has_input = options_.action == BatchOptions::Action::Run && options_.input != "-";
+    const bool finds_it_again = options_.action == BatchOptions::Action::Run &&
+                                options_.input != "-" && client_.why_unlisted().empty();
     view_.say("The node keeps this batch, and goes on with it.");
     view_.say("To get its results: " +
-              (has_input ? "the same command again" : command_for("--resume", running_id_)));
+              (finds_it_again ? "the same command again" : command_for("--resume", running_id_)));
     view_.say("To stop it: " + command_for("--cancel", running_id_));
     return code;
   }

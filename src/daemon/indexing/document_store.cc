@@ -11,6 +11,8 @@
 #include "base/encoding.h"
 #include "base/say.h"
 #include "base/text.h"
+#include "batches/jobs/owners.h"
+#include "batches/jobs/store.h"
 #include "daemon/indexing/extraction.h"
 #include "daemon/indexing/recognition.h"
 #include "documents/extract.h"
@@ -166,6 +168,10 @@ std::unique_ptr<DocumentStore::Pending> DocumentStore::add(File file, Done done)
   upload->hint = extract::to_word(extract::hint_of(file.name, file.media_type));
   upload->name = file.name.empty() ? "the file" : printable(file.name);
   upload->done = std::move(done);
+  if (upload->owner == jobs::kGuests) {
+    static const std::string kSecret = jobs::new_id("");
+    upload->hash.add(to_hex(file.salt.empty() ? kSecret : file.salt) + "\n");
+  }
   upload->hash.add(upload->hint + "\n");
   std::optional<Error> refusal;
   if (bytes.size() > kFileBytesMax) {

@@ -1,6 +1,5 @@
 #include "platform/desktop.h"
 
-#include "platform/accounts.h"
 #include "platform/windows/win32.h"
 // It needs that one first.
 #include <shellapi.h>
@@ -25,9 +24,6 @@ bool shell_opens(const std::wstring& what, const std::wstring& arguments, int sh
 }
 
 }  // namespace
-
-std::optional<OtherAccount> other_account_at(std::uint16_t /*port*/) { return OtherAccount(); }
-bool is_root() { return false; }
 
 bool has_own_console() {
   std::array<DWORD, 2> processes{};

@@ -62,7 +62,7 @@ std::vector<std::string> pulled_names(const DeviceService& device) {
   return {std::istream_iterator<std::string>(lines), {}};
 }
 
-asio::awaitable<bool> answer_pull(Request request, Connection& connection, bool from_this_machine) {
+asio::awaitable<bool> answer_pull(Request request, Connection& connection) {
   ServerContext& context = connection.context();
   openai::JsonReader reader(request.body, {});
   const std::string name = openai::from_ollama_name(ollama_model_in(reader.root()));
@@ -70,7 +70,7 @@ asio::awaitable<bool> answer_pull(Request request, Connection& connection, bool 
   const NodeService::Status status = context.service.status();
   // Ollama's own examples send no type, which only a web page must.
   if (!request.is_from_browser) { request.content_type = "application/json"; }
-  const auto refused = operation_refusal(request, from_this_machine);
+  const auto refused = operation_refusal(request);
   // Some clients pull a model before each use.
   const bool is_there = is_listed(name, status);
   const bool is_known = is_there || context.device->can_pull(name);

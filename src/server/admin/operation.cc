@@ -11,6 +11,7 @@
 #include "api/json/json_writer.h"
 #include "base/result.h"
 #include "base/say.h"
+#include "platform/accounts.h"
 #include "server/admin/cluster_json.h"
 #include "server/admin/rename_operation.h"
 #include "server/chat/engine_routes.h"
@@ -22,6 +23,19 @@ namespace {
 
 Response refused_by_node(const Error& error) {
   return error_response({.status = 409, .message = error.message, .code = "cluster_refused"});
+}
+
+Sentence why_not_owner(std::optional<platform::AccountId> account) {
+  if (!account) {
+    return "the system does not tell which account sent this request; manage the node from where "
+           "it runs, not from outside its container";
+  }
+  if (!platform::is_system_service()) {
+    return "this node belongs to another account, and only that account and root can manage it";
+  }
+  const std::string name = platform::account_name(*account);
+  return "only root and the group murmur can manage this node; to add your account, run: sudo "
+         "usermod -aG murmur " + (name.empty() ? "ACCOUNT" : name);
 }
 
 template <class T>
@@ -51,11 +65,15 @@ Response response_to(const Result<void>& result) {
   return result ? Response{.body = "{}"} : refused_by_node(result.error());
 }
 
-std::optional<openai::ApiError> operation_refusal(const Request& request, bool from_this_machine) {
-  if (!from_this_machine) {
+std::optional<openai::ApiError> operation_refusal(const Request& request) {
+  if (!request.is_here) {
     return openai::ApiError{.status = 403,
                             .message = say("not_this_machine", request.path),
                             .code = "not_this_machine"};
+  }
+  if (!request.account || !platform::owns_this_process(*request.account)) {
+    return openai::ApiError{
+        .status = 403, .message = why_not_owner(request.account), .code = "not_owner"};
   }
   if (request.method == "POST" && !says_json(request)) {
     return openai::ApiError{.status = 415,

@@ -24,10 +24,9 @@ namespace murmur::http {
 [[nodiscard]] Response response_to(const Result<void>& result);
 
 /// Returns why the operation is refused, beyond the gate's reasons: it comes from another machine
-/// (403), or changes something without declaring a JSON body, for which browsers send a preflight
-/// first (415).
-[[nodiscard]] std::optional<openai::ApiError> operation_refusal(const Request& request,
-                                                                bool from_this_machine);
+/// or from an account that does not own the node (403), or changes something without declaring a
+/// JSON body, for which browsers send a preflight first (415).
+[[nodiscard]] std::optional<openai::ApiError> operation_refusal(const Request& request);
 
 /// Starts the operation. Its whole response goes into the outbox, now or later, if that still
 /// exists: an operation that has begun continues without its client.

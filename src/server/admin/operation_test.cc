@@ -217,14 +217,18 @@ TEST_F(OperationTest, AWebPageCannotTriggerOne) {
   EXPECT_EQ(cluster_.leaving, nullptr);
 }
 
-TEST_F(OperationTest, OnlyThisMachineMayStartOne) {
+TEST_F(OperationTest, OnlyAnOwnersAccountOnThisMachineMayStartOne) {
   Request request;
   request.method = "GET";
   request.path = "/murmur/keys";
-  EXPECT_FALSE(operation_refusal(request, true));
-  ASSERT_TRUE(operation_refusal(request, false));
-  EXPECT_EQ(operation_refusal(request, false)->status, 403U);
-  EXPECT_EQ(operation_refusal(request, false)->code, "not_this_machine");
+  const auto code = [&] { return operation_refusal(request).value_or(openai::ApiError{}).code; };
+  EXPECT_EQ(code(), "not_this_machine");
+  request.is_here = true;
+  EXPECT_EQ(code(), "not_owner");
+  request.account = 61502;
+  EXPECT_EQ(code(), "not_owner");
+  request.account = 0;
+  EXPECT_FALSE(operation_refusal(request));
 }
 
 TEST_F(OperationTest, APeersPortHasNone) {

@@ -11,6 +11,7 @@
 #include "api/json/json_writer.h"
 #include "base/say.h"
 #include "base/text.h"
+#include "batches/jobs/store.h"
 #include "server/chat/chat.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/member_routes.h"
@@ -298,8 +299,11 @@ std::unique_ptr<DocumentService::Pending> start_upload(Request request, Document
     out.end(read ? upload_response(*read, name, bytes)
                  : retry_if_busy(error_response(to_api_error(read.error()))));
   };
-  return documents->add({request.owner, name, media_type, std::move(request.body)},
-                        std::move(done));
+  std::string salt = query_value(request.query, "salt");
+  if (salt.size() < kApiKeyBytesMin) { salt = jobs::new_id(""); }
+  return documents->add(
+      {request.owner, name, media_type, std::move(request.body), "", false, std::move(salt)},
+      std::move(done));
 }
 
 }  // namespace murmur::http

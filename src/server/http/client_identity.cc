@@ -32,7 +32,7 @@ std::uint32_t pseudonym(std::initializer_list<std::string_view> parts) {
 ClientId client_of(const Request& request, net::ClientNetwork network,
                    std::string_view fingerprint) {
   const std::string address = std::to_string(static_cast<std::uint64_t>(network));
-  const std::string& key = request.owner;
+  const std::string key = request.is_guest ? "" : request.owner;
   const std::uint32_t party = !key.empty()           ? pseudonym({"key", key})
                               : !fingerprint.empty() ? pseudonym({"member", fingerprint})
                                                      : pseudonym({"address", address});

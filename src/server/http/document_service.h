@@ -54,6 +54,9 @@ class DocumentService {
     std::string stored_id = {};  ///< under /v1/files, if it is from there; it then gets no other id
     /// It is in an earlier turn: if it was refused then, that may be repeated without an attempt.
     bool is_repeated = false;
+    /// Goes into the id of a guest's file, so that the content does not give the id away. Empty:
+    /// the service takes a secret of its own.
+    std::string salt = {};
   };
 
   /// Reads a file. `done` is called once, after add() has returned, and never after the Pending is

@@ -1,7 +1,9 @@
 #include "server/http/gate.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/ip/address.hpp>
+#include <boost/asio/ip/host_name.hpp>
 #include <boost/beast/core/string.hpp>
 #include <utility>
 
@@ -235,6 +237,18 @@ bool came_by_proxy(const Request& request, std::uint16_t own_port) {
       ((own_port == 80 || own_port == 443) && name.size() == request.host.size());
   return request.is_forwarded ||
          !(name.empty() || is_private(name) || names_loopback || names_port);
+}
+
+bool may_name_web_site(const Request& request, const std::vector<std::string>& own_names) {
+  const std::string name = lowered(without_port(request.host));
+  if (name.find('.') == std::string::npos || !host_refusal(request.host, own_names)) {
+    return false;
+  }
+  boost::system::error_code ignored;  // an empty name matches no host
+  const std::string machine = lowered(boost::asio::ip::host_name(ignored));
+  return !name.starts_with(machine.substr(0, machine.find('.')) + '.') &&
+         std::ranges::none_of(std::array{".local", ".lan", ".home", ".home.arpa", ".internal"},
+                              [&](const char* domain) { return name.ends_with(domain); });
 }
 
 bool shows_key(const Request& request, const ApiKeys& keys) {

@@ -92,10 +92,16 @@ class AllowedOrigins {
 /// has a proxy's header, or its `Host` is neither this machine's loopback nor the node's port.
 [[nodiscard]] bool came_by_proxy(const Request& request, std::uint16_t own_port);
 
+/// Returns whether the request's `Host` could be a web site's name. On a listener that takes any
+/// name, that site's page in the owner's browser may have sent it (DNS rebinding). Names of home
+/// networks, and those that begin with this machine's own, do not count.
+[[nodiscard]] bool may_name_web_site(const Request& request,
+                                     const std::vector<std::string>& own_names);
+
 /// Returns whether the request has a valid key, as `Authorization: Bearer KEY` or `X-Api-Key: KEY`,
 /// or needs none.
 [[nodiscard]] bool shows_key(const Request& request, const ApiKeys& keys);
-/// Returns a request's Request::owner.
+/// Returns the Request::owner of a request that shows one of the keys.
 [[nodiscard]] std::string owner_of(const Request& request, const ApiKeys& keys);
 /// Returns a 401 if the request lacks a key that it needs. These need none: for the node's health,
 /// for the page, which asks its user for the key, and a browser's preflight, which cannot carry

@@ -305,7 +305,6 @@ asio::awaitable<Result<Request, ReceiveFailure>> receive(Stream& stream, beast::
   }
   parser.body_limit(bytes_max);
   if (auto stranger = stranger_told_off(request, context)) { co_return std::move(*stranger); }
-  request.owner = owner_of(request, context.keys);
   if (is_stream) {
     request.stream = std::make_shared<ParsedStream>(std::move(owned_parser), source);
     co_return request;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -43,7 +44,9 @@ struct Request {
   ClientId client = {};  ///< see client_of()
   /// Set instead of `body` for an upload to kFilesPath. Valid until the request is answered.
   std::shared_ptr<BodyStream> stream = nullptr;
-  /// Stands for the API key that let it in, without revealing it. Empty on a node without keys.
+  /// Whose work it is; identify() sets it. With keys it is the digest of the key that let it in.
+  /// Without keys it is empty for the node's owner, "account-UID" for another account of this
+  /// machine, and jobs::kGuests for everybody else.
   std::string owner = {};
   std::string idempotency_key = {};
   /// Hex digits that name what the request makes, and are the same when it is repeated with its
@@ -54,6 +57,11 @@ struct Request {
   prompt::Custody custody = {};  ///< see custody_of()
   bool is_anthropic = false;  ///< has Anthropic-Version
   bool is_forwarded = false;  ///< its head shows that a proxy has passed it on
+  bool has_key = false;       ///< `owner` stands for a key of --api-key-file
+  bool is_guest = false;      ///< it has neither a key nor an `account`
+  bool is_here = false;       ///< it comes from this machine, and through no proxy
+  /// The platform::AccountId of its sender, if it `is_here` and the system tells.
+  std::optional<std::uint32_t> account = {};
 };
 
 /// Returns the path of a request target in origin form ("/a?b") or absolute form ("http://host/a"),

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/say.h"
+#include "platform/accounts.h"
 #include "platform/sockets.h"
 #include "server/http/asio.h"
 #include "server/http/response.h"
@@ -59,13 +60,21 @@ std::uint64_t random_seed() {
   return (high << 32U) | device();
 }
 
+/// A listener for IPv6 shows the ends of an IPv4 connection as mapped addresses.
+tcp::endpoint unmapped(const tcp::endpoint& end) {
+  if (!end.address().is_v6() || !end.address().to_v6().is_v4_mapped()) { return end; }
+  return {asio::ip::make_address_v4(asio::ip::v4_mapped, end.address().to_v6()), end.port()};
+}
+
 Visitor visitor_of(const tcp::socket& socket) {
   boost::system::error_code ec;
-  const auto there = socket.remote_endpoint(ec).address();
+  const tcp::endpoint there = unmapped(socket.remote_endpoint(ec));
   if (ec) { return {}; }  // the client has disconnected
-  const auto here = socket.local_endpoint(ec);
-  return {.network = net::network_of(there),
-          .from_this_machine = there.is_loopback() || there == here.address(),
+  const tcp::endpoint here = unmapped(socket.local_endpoint(ec));
+  const bool is_local = there.address().is_loopback() || there.address() == here.address();
+  return {.network = net::network_of(there.address()),
+          .from_this_machine = is_local,
+          .account = is_local ? platform::connected_account(there, here) : std::nullopt,
           .own_port = here.port()};
 }
 

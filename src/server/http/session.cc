@@ -25,6 +25,7 @@
 #include "server/chat/member_routes.h"
 #include "server/chat/model_name.h"
 #include "server/chat/verdict.h"
+#include "server/http/caller.h"
 #include "server/http/client_identity.h"
 #include "server/http/gate.h"
 #include "server/http/receive.h"
@@ -141,6 +142,7 @@ asio::awaitable<void> Session::run(std::shared_ptr<Session> self) {
       break;
     }
     if (!self->visitor_.still_welcome()) { break; }
+    identify(*request, self->visitor_, *self->context_);
     request->client = client_of(*request, self->visitor_.network, self->visitor_.fingerprint);
     request->custody = custody_of(*request, self->visitor_.fingerprint);
     self->error_format_ = error_format(request->path);
@@ -208,6 +210,8 @@ asio::awaitable<bool> Session::answer(Request request) {
     co_return co_await converse(Endpoint::Relay, std::move(request), std::move(framing));
   } else if (context_->proposals_only && !asks_for_proposal(request)) {
     response = error_response(proposals_only());
+  } else if (auto closed = closed_to_guest(request)) {
+    response = *std::move(closed);
   } else {
     if (needs_fresh_models(request, context_->service)) { co_await look_for_models(request); }
     co_return co_await dispatch(std::move(request), std::move(framing));
@@ -244,14 +248,13 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing) {
     co_return co_await family->answer(std::move(request), connection);
   }
   Response response;
-  const bool is_here = visitor_.from_this_machine && !came_by_proxy(request, visitor_.own_port);
   if (const auto endpoint = route(request); !endpoint) {
     response = endpoint.error();
   } else if (*endpoint == Endpoint::Chat || *endpoint == Endpoint::Relay) {
     co_return co_await converse(*endpoint, std::move(request), std::move(framing));
   } else if (request.path == "/api/pull" && context_->device != nullptr) {
     FamilyConnection connection(*this, std::move(framing));
-    co_return co_await answer_pull(std::move(request), connection, is_here);
+    co_return co_await answer_pull(std::move(request), connection);
   } else if (*endpoint == Endpoint::Upload) {
     co_return co_await upload(std::move(request), std::move(framing));
   } else if (*endpoint == Endpoint::Query || *endpoint == Endpoint::Verdict) {
@@ -259,7 +262,7 @@ asio::awaitable<bool> Session::dispatch(Request request, Framing framing) {
   } else if (*endpoint == Endpoint::Events && !framing.head_only) {
     co_return co_await tell_events(std::move(framing));
   } else if (*endpoint == Endpoint::Operation) {
-    const auto not_done = operation_refusal(request, is_here);
+    const auto not_done = operation_refusal(request);
     if (!not_done) {
       co_return co_await operate(*endpoint, std::move(request), std::move(framing));
     }

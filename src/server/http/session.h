@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "net/eviction.h"
@@ -23,6 +24,7 @@ namespace murmur::http {
 struct Visitor {
   net::ClientNetwork network{};
   bool from_this_machine = false;
+  std::optional<std::uint32_t> account = {};  ///< see platform::connected_account()
   std::uint16_t own_port = 0;    ///< the one that it has connected to
   std::string fingerprint = {};  ///< of a peer's TLS identity
   /// Called before each answer. If it returns false, the connection is closed.

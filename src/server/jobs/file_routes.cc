@@ -8,6 +8,7 @@
 #include "api/batches/objects.h"
 #include "api/batches/upload_form.h"
 #include "base/say.h"
+#include "batches/jobs/owners.h"
 #include "batches/jobs/paging.h"
 #include "batches/jobs/stored_batches.h"
 #include "batches/jobs/stored_files.h"
@@ -161,7 +162,12 @@ asio::awaitable<Response> remove_file(JobCall& call) {
   };
   auto tell = [&service = call.service, documents = call.connection.context().documents,
                owner = call.request.owner, id = call.id] {
-    if (documents != nullptr && id.starts_with("file-")) { documents->forget(owner, id); }
+    if (documents != nullptr && id.starts_with("file-")) {
+      // Both a guest and the node's owner may have asked about a guest's file.
+      for (const char* reader : {owner.c_str(), jobs::kGuests, ""}) {
+        documents->forget(reader, id);
+      }
+    }
     service.batch_changed(id);  // the lines of a batch may be left to erase
   };
   co_return co_await response_of_store(call.connection, jobs::Access::Change, std::move(remove),

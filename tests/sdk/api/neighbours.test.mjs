@@ -97,26 +97,21 @@ test('commands say whose node they came upon, and destroy nothing there', accoun
   const whose = /belongs to another account \(user 61501\)/;
   assert.equal((await run(ada, 'rename Ada')).stderr, '');
   assert.equal((await run(bo, 'peers')).stderr, '');
-  for (const line of ['library add diary', 'rename Bo']) {
+  assert.equal((await run(ada, 'library add diary')).code, 0);
+  assert.doesNotMatch((await run(bo, 'library')).stdout, /diary/);
+  for (const line of ['library add diary', 'library rm diary']) {
     const { code, stderr } = await run(bo, line);
     assert.deepEqual([code, whose.test(stderr)], [0, true], stderr);
   }
-  const destroying = ['leave', 'library rm diary', 'keys rotate', 'remove attic', 'admit 123456'];
-  for (const line of [...destroying, 'batch --delete batch_1', 'batch --cancel batch_1']) {
-    const { code, stderr } = await run(bo, line);
-    assert.match(stderr, whose, line);
-    assert.deepEqual([code, /nothing was changed.*--node/.test(stderr)], [1, true], stderr);
-  }
   assert.match((await run(ada, 'library')).stdout, /diary/);
-  const onTerminal = ['python3', '-c', 'import pty, sys; pty.spawn(sys.argv[1:])', ...as(bo)];
-  const typed = (input) => murmur.runProgram([...onTerminal, 'library', 'rm', 'diary'], { input });
-  assert.match((await typed('\n')).stdout, /nothing was changed/);
-  assert.match((await typed('yes\n')).stdout, /diary is removed/);
-  assert.equal((await run(bo, 'keys rotate --node 8411')).code, 0);
+  const managing = ['leave', 'rename Bo', 'keys rotate', 'remove attic', 'admit 123456', 'forget'];
+  for (const line of [...managing, 'keys rotate --node 8411']) {
+    const { code, stderr } = await run(bo, line);
+    assert.deepEqual([code, /only that account and root/.test(stderr)], [1, true], stderr);
+  }
   assert.equal((await run(0, 'keys rotate')).code, 0);
   await node.stop();
 
   await start(service);
-  assert.equal((await run(bo, 'keys rotate')).code, 0);
   assert.match((await run(bo, 'pull nonsense')).stderr, /system's service.*sudo -u murmur/);
 });

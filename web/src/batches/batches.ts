@@ -1,4 +1,4 @@
-// The node's batches. The page keeps nothing of them, so a reload or a restart loses nothing.
+// The node's batches. The page keeps at most their ids, so a reload or a restart loses nothing.
 import { signal } from '@preact/signals';
 import { type Failure, failureOf } from '../coded.ts';
 import { cancelBatch, deleteBatch, listBatches, storageTrouble } from '../node.ts';
