@@ -270,7 +270,7 @@ const filePath = (id: string) => `/v1/files/${encodeURIComponent(id)}`;
 // A node lists no batches to other machines without a key, so the browser keeps the ids of those
 // that it has started, the newest first.
 const keptBatches = 'murmur.batches';
-const ownBatches = () => localStorage.getItem(keptBatches)?.match(/\S+/g) ?? [];
+const ownBatches = (): string[] => localStorage.getItem(keptBatches)?.match(/\S+/g) ?? [];
 let isListed = false;
 
 function keepOwnBatches(edit: (ids: string[]) => string[]) {
