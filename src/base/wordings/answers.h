@@ -171,6 +171,14 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"key_required", "this node requires a key: send Authorization: Bearer KEY"},
     {"key_wrong", "this node does not accept this key"},
     {"not_this_machine", "{path} works only from the node's own machine"},
+    {"not_owner", "this node belongs to another account, and only that account and root can "
+                  "manage it"},
+    {"not_in_group", "only root and the group murmur can manage this node; to add your account, "
+                     "run: sudo usermod -aG murmur {account}"},
+    {"account_hidden", "the system does not tell which account sent this request; manage the node "
+                       "from where it runs, not from outside its container"},
+    {"library_needs_key", "a library needs an API key here, because anybody could guess its name; "
+                          "use the link for phones, or start the node with --api-key-file"},
     {"no_such_model", "this node has no such model; it has: {models} (with --unknown-model murmur "
                       "it answers for any name)"},
     {"operation_slow", "this takes longer than usual, and may still complete"},

@@ -26,16 +26,10 @@ Response refused_by_node(const Error& error) {
 }
 
 Sentence why_not_owner(std::optional<platform::AccountId> account) {
-  if (!account) {
-    return "the system does not tell which account sent this request; manage the node from where "
-           "it runs, not from outside its container";
-  }
-  if (!platform::is_system_service()) {
-    return "this node belongs to another account, and only that account and root can manage it";
-  }
+  if (!account) { return say("account_hidden"); }
+  if (!platform::is_system_service()) { return say("not_owner"); }
   const std::string name = platform::account_name(*account);
-  return "only root and the group murmur can manage this node; to add your account, run: sudo "
-         "usermod -aG murmur " + (name.empty() ? "ACCOUNT" : name);
+  return say("not_in_group", name.empty() ? "ACCOUNT" : name);
 }
 
 template <class T>

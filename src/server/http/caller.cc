@@ -36,11 +36,8 @@ std::optional<Response> closed_to_guest(const Request& request) {
   const bool reads = request.method == "GET" || request.method == "HEAD";
   const bool is_library = request.path == kLibraryPath;
   if (is_library && !reads) {
-    return error_response({.status = 403,
-                           .message = "a library needs an API key here, because anybody could "
-                                      "guess its name; use the link for phones, or start the "
-                                      "node with --api-key-file",
-                           .code = "key_needed"});
+    return error_response(
+        {.status = 403, .message = say("library_needs_key"), .code = "key_needed"});
   }
   if (!reads || !(is_library || request.path == kFilesPath || request.path == "/v1/batches")) {
     return std::nullopt;

@@ -147,6 +147,12 @@ export const hant = {
   key_required: '這個節點需要金鑰',
   key_wrong: '節點不接受這把金鑰',
   not_this_machine: '{path} 只能在節點所在的裝置上使用',
+  not_owner: '這個節點屬於另一個帳號，只有該帳號和 root 可以管理它',
+  not_in_group:
+    '只有 root 和 murmur 群組可以管理這個節點；要加入你的帳號，請執行：sudo usermod -aG murmur {account}',
+  account_hidden: '系統沒有告知這個請求來自哪個帳號；請在節點執行的地方管理它，而不是從它的容器外面',
+  library_needs_key:
+    '在這裡使用文件庫需要 API 金鑰，因為任何人都可能猜到它的名稱；請改用手機連結，或以 --api-key-file 啟動節點',
   no_such_model:
     '這個節點沒有這個模型；它有：{models}（加上 --unknown-model murmur 就能接受任何名稱）',
   operation_slow: '這比平常花的時間更久，但仍有可能完成',
@@ -339,6 +345,12 @@ export const hans: typeof hant = {
   key_required: '这个节点需要密钥',
   key_wrong: '节点不接受这个密钥',
   not_this_machine: '{path} 只能在节点所在的设备上使用',
+  not_owner: '这个节点属于另一个账户，只有该账户和 root 可以管理它',
+  not_in_group:
+    '只有 root 和 murmur 组可以管理这个节点；要加入你的账户，请运行：sudo usermod -aG murmur {account}',
+  account_hidden: '系统没有告知这个请求来自哪个账户；请在节点运行的地方管理它，而不是从它的容器外面',
+  library_needs_key:
+    '在这里使用文档库需要 API 密钥，因为任何人都可能猜到它的名称；请改用手机链接，或用 --api-key-file 启动节点',
   no_such_model:
     '这个节点没有这个模型；它有：{models}（加上 --unknown-model murmur 就能接受任何名称）',
   operation_slow: '这比平常花的时间更久，但仍有可能完成',
