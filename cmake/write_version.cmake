@@ -1,6 +1,6 @@
 # Finds the version of the sources in ROOT (src/base/version/README.md has the forms).
 #
-#   cmake -DRELEASE=0.2.0 -DROOT=FOLDER -DOUT=FOLDER -P write_version.cmake
+#   cmake -DRELEASE=0.3.0 -DROOT=FOLDER -DOUT=FOLDER -P write_version.cmake
 #
 # writes OUT/murmur_build_version.h and OUT/package_version.cmake, each only if its text changes.
 cmake_minimum_required(VERSION 3.25)

@@ -1,5 +1,5 @@
 // Where this build differs from a release on purpose. `facts` matches "PROBE: FACT" for the facts
-// that are gone, and `words` are in a section of docs/upgrading.md whose heading names the release.
+// that are gone, and `words` are in a section of CHANGELOG.md whose heading names the release.
 export const differences = [
   { part: 'help', facts: /: --(peer-)?port=841[12]$/, words: '`--peer-port`' },
   { part: 'help', facts: /: --url=http:\/\/127\.0\.0\.1:8411$/, words: '`--node` defaults' },

@@ -1,5 +1,5 @@
 // A program written against a release keeps working: this build has every fact of each release's
-// interface, except those that docs/upgrading.md explains.
+// interface, except those that CHANGELOG.md explains.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,10 +33,10 @@ for (const part of Object.keys(parts)) {
   });
 }
 
-test('the upgrade page explains every difference', () => {
-  const page = readFileSync(join(here, '../../docs/upgrading.md'), 'utf8');
+test('the changelog explains every difference', () => {
+  const page = readFileSync(join(here, '../../CHANGELOG.md'), 'utf8');
   for (const { release, words } of differences) {
-    const sections = page.split(/^## /m).filter((it) => it.split('\n')[0].includes(release));
+    const sections = page.split(/^#+ /m).filter((it) => it.split('\n')[0].includes(release));
     assert.ok(sections.join('').includes(words), `no section on ${release} mentions ${words}`);
   }
 });
