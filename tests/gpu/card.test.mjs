@@ -1,4 +1,4 @@
-// A card takes part in everything. MURMUR_LENDER may name the program of an earlier release.
+// A card takes part in everything.
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { publishedModel } from '../sdk/support/published.mjs';
 import { lavapipe, fewShaders } from './lavapipe.mjs';
 
 Object.assign(process.env, lavapipe);
-const { ask, eventually, gossipNode, instead, run, scratch } = murmur;
+const { ask, eventually, gossipNode, run, scratch } = murmur;
 const engine = ['--ctx', '256', '--threads', '1', ...fewShaders];
 const flags = (model, gpu) => ['--model', model, '--gpu', gpu, ...engine];
 const get = async (node, path) => (await fetch(node.url + path)).json();
@@ -46,9 +46,8 @@ for (const [architecture, [card, memory, plan]] of Object.entries(splits)) {
     const model = publishedModel(t, architecture);
     const limits = ['--gpu-memory', card, '--memory', memory];
     const head = await gossipNode(t, 'head', ['up'], [...flags(model, 'on'), ...limits]);
-    const under = process.env.MURMUR_LENDER ? instead(process.env.MURMUR_LENDER) : [];
     const lends = [...onLoopback, '--lend', '32M', '--threads', '1', '--gpu', 'off'];
-    await murmur.memberNode(t, 'attic', ['join', head.token], lends, { under });
+    await murmur.memberNode(t, 'attic', ['join', head.token], lends);
     const layers = await standing(head);
     const [line] = await logged(head, /plan: .*/);
     t.diagnostic(line);
