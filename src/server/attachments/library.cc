@@ -126,7 +126,8 @@ Response listed_libraries(jobs::Database& database, const std::string& owner) {
   out.begin_object().key("data").begin_array();
   for (jobs::Rows rows =
            database.query("SELECT name, count(*), sum(tokens), max(changed_at), sum(embedder <> "
-                          "'') FROM library WHERE owner = ? GROUP BY name ORDER BY name",
+                          "''), max(coalesce(is_local, 0)) FROM library LEFT JOIN library_origin "
+                          "USING (owner, name) WHERE owner = ? GROUP BY name ORDER BY name",
                           owner);
        rows.next();) {
     out.begin_object()
@@ -135,7 +136,8 @@ Response listed_libraries(jobs::Database& database, const std::string& owner) {
     out.member("files", rows.number(1))
         .member("tokens", rows.number(2))
         .member("changed_at", rows.number(3));
-    out.member("files_with_vectors", rows.number(4)).end_object();
+    out.member("files_with_vectors", rows.number(4)).member("local", rows.number(5) != 0);
+    out.end_object();
   }
   return {.body = out.end_array().end_object().take()};
 }
@@ -228,13 +230,14 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
   const std::string name = query_value(request.query, "name");
   const std::string file = query_value(request.query, "file");
   const std::string folder = printable(query_value(request.query, "folder"));
+  const bool is_local = query_value(request.query, "local") == "true";
   const auto is_fit = [](const std::string& text, std::size_t most) {
     return text.size() <= most && printable(text) == text;
   };
   const bool lists = request.method == "GET" || request.method == "HEAD";
   Response response;
   if (!is_fit(name, kLibraryNameBytesMax) || !is_fit(file, kLibraryPathBytesMax) ||
-      (!lists && name.empty()) || (request.method == "POST" && file.empty() && folder.empty())) {
+      (!lists && name.empty()) || (request.method == "POST" && file.empty() && folder.empty() && !is_local)) {
     response = library_error(400, say("library_name_invalid"), "invalid_value");
   } else if (lists) {
     auto list = [owner = request.owner, name](jobs::Database& database) {
@@ -242,12 +245,11 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
     };
     response = co_await response_of_store(connection, jobs::Access::Read, std::move(list));
   } else if (request.method == "POST" && file.empty()) {
-    auto note = [owner = request.owner, name, folder,
-                 is_local =
-                     query_value(request.query, "local") == "true"](jobs::Database& database) {
+    auto note = [owner = request.owner, name, folder, is_local](jobs::Database& database) {
       note_origin(database, owner, name, folder, is_local);
       return Response{.body = "{}"};
     };
+    if (is_local) { stop_sharing(request.owner, name, *connection.context().documents); }
     response = co_await response_of_store(connection, jobs::Access::Add, std::move(note));
   } else if (request.method == "POST") {
     response = co_await put(std::move(request), connection);
@@ -259,6 +261,16 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
     response.allow = "GET, HEAD, POST, DELETE";
   }
   co_return co_await connection.respond(std::move(response));
+}
+
+void Libraries::stop_sharing(const std::string& owner, const std::string& name,
+                             DocumentService& service) const {
+  for (const OpenedPtr& opened : opened_) {
+    if (opened->owner != owner || opened->name != name) { continue; }
+    std::vector<document::Named> files;
+    for (const auto& [path, document] : opened->files) { files.push_back({path, document}); }
+    (void)service.compare(std::move(files), "", false, nullptr);
+  }
 }
 
 void Libraries::hold(Opened& library, const std::string& file, const std::string& stamp,
@@ -333,6 +345,7 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
   const auto is_local = co_await is_local_library(request.owner, name, connection);
   if (!is_local) { co_return is_local.error(); }
   const bool may_share = !*is_local && query_value(request.query, "local") != "true";
+  if (!*is_local && !may_share) { stop_sharing(request.owner, name, *connection.context().documents); }
   DocumentService::File given{request.owner, file, "", std::move(request.body)};
   const auto read = co_await read_for_library(std::move(given), may_share, connection);
   if (!read) { co_return retry_if_busy(error_response(to_api_error(read.error()))); }

@@ -10,6 +10,7 @@
 
 #include "answers/language/document.h"
 #include "api/attachments/file_parts.h"
+#include "server/http/document_service.h"
 #include "server/http/route_family.h"
 #include "server/jobs/job_service.h"
 
@@ -49,6 +50,9 @@ class Libraries final : public RouteFamily {
   [[nodiscard]] asio::awaitable<Response> put(Request request, Connection& connection);
   [[nodiscard]] asio::awaitable<Response> remove(std::string owner, std::string name,
                                                  std::string file, Connection& connection);
+  /// Has this device alone make the vectors that a library still lacks.
+  void stop_sharing(const std::string& owner, const std::string& name,
+                    DocumentService& service) const;
   void hold(Opened& library, const std::string& file, const std::string& stamp,
             document::DocumentPtr document);
 

@@ -103,3 +103,30 @@ test("a library's vectors survive a restart, and are made again for another mode
   assert.doesNotMatch(renewed.notes.join(), /was not used/);
   assertCites(renewed, shed, { file: 'notes.txt' });
 });
+
+test('a member stops making the vectors of a library that becomes private', async (t) => {
+  const data = scratch(t);
+  await pull(t, data, 'sense');
+  const { desk } = await deskAndPi(t, {}, { data });
+  const post = async (query, body) => {
+    const response = await fetch(`${desk.url}/murmur/library?${query}`, { method: 'POST', body });
+    assert.equal(response.status, 200, await response.text());
+  };
+  const listed = async (name) =>
+    (await (await fetch(`${desk.url}/murmur/library`)).json()).data.find((it) => it.name === name);
+  const addShared = async (file, count) => {
+    await post(`name=shared&file=${file}`, notes['notes.txt']);
+    await eventually(async () => (await listed('shared')).files_with_vectors === count, file);
+  };
+  await addShared('first.txt', 1);
+  const long = notes['notes.txt'].repeat(100);
+  for (const [at, change] of [['local=true'], ['local=true&file=b.txt', shed]].entries()) {
+    await post(`name=house${at}&file=a.txt`, long);
+    await post(`name=house${at}&${change[0]}`, change[1]);
+    // Vectors are made in order, so those of the long file would be complete first.
+    await addShared(`later${at}.txt`, at + 2);
+    const { local, files_with_vectors } = await listed(`house${at}`);
+    assert.deepEqual([local, files_with_vectors], [true, 0]);
+  }
+  assert.equal((await listed('shared')).local, false);
+});
