@@ -1,18 +1,10 @@
 // Asks the node for an answer and shows it in its chat while it comes.
-import { computed, effect, signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { grown, nothingYet } from './answer.ts';
-import {
-  type Asked,
-  branch,
-  change,
-  changeLast,
-  current,
-  remove,
-  sweepFiles,
-  type Turn,
-} from './chats.ts';
+import { PerChat } from './ask/per_chat.ts';
+import { type Asked, branch, change, changeLast, current, remove, type Turn } from './chats.ts';
 import { type Coded, failureOf } from './coded.ts';
-import { devices } from './devices/cluster.ts';
+import { dependsOn } from './devices/cluster.ts';
 import { attachments, isUploading } from './documents/attachments.ts';
 import { areShort, type ChatFile, filesOf, substitute } from './documents/files.ts';
 import { keep } from './documents/kept.ts';
@@ -45,8 +37,8 @@ export const plan = computed(() =>
   readingPlans.includes(chosenPlan.value) && !hasDocuments.value ? '' : chosenPlan.value,
 );
 
-/** The user's choice of "this device only" since the last question. */
-export const choseToStay = signal<boolean | undefined>(undefined);
+/** The user's choice of "this device only" since the chat's last question. */
+export const choseToStay = new PerChat<boolean | undefined>(undefined);
 const isPrivate = ({ pictures, answer, seconds }: Turn) =>
   pictures.length === 0 || (seconds !== undefined && answer.text !== '' && !answer.path);
 /** A chat that stayed on this device goes on so, also after the page is loaded again. */
@@ -55,11 +47,6 @@ export const staysHere = computed(() => {
   // An answer to pictures that has no path came from the device's own model.
   const keptPictures = turns.some((it) => it.pictures.length > 0) && turns.every(isPrivate);
   return choseToStay.value ?? (turns.at(-1)?.staysHere || keptPictures);
-});
-const shownChat = computed(() => current.value.id);
-// The permission to leave this device holds only for the chat in which it was given.
-effect(() => {
-  if (shownChat.value && choseToStay.peek() === false) choseToStay.value = undefined;
 });
 
 /** The kind of question that the user has stated. Empty: the node finds it out. */
@@ -126,16 +113,17 @@ function addressOf(turns: Turn[]): Omit<Question, 'messages'> {
   };
 }
 
-/** Returns the request that puts short attachments into a model's cache, if one is of use now. */
+/**
+ * Returns the request that puts short attachments into this device's cache, if one is of use now.
+ * It is always private, because the user has not sent them yet.
+ */
 export function questionAhead(pictures: string[]): Question | undefined {
   const { turns: before, system } = current.value;
   const files = attachments.value.flatMap((it) => it.accepted?.file ?? []);
-  if (!files.length || isUploading.value || running.value.size) return undefined;
+  if (!files.length || isUploading.value || running.value.size || dependsOn.value) return undefined;
   if (chosenModel.value && !staysHere.value) return undefined;
   if (!staysHere.value && !['', 'auto', 'fast', 'best'].includes(plan.value)) return undefined;
-  // "This device only" is offered after a chat's first file is attached, so that must not leave yet.
-  const isUndecided = devices.value.length !== 1 && !filesOf(before).length;
-  const next = { question: '…', pictures, files, staysHere: staysHere.value || isUndecided };
+  const next = { question: '…', pictures, files, staysHere: true };
   const turns = [...before, { ...next, answer: nothingYet }];
   if (turns.some((it) => it.pictures.length) || !areShort(filesOf(turns))) return undefined;
   return { ...addressOf(turns), messages: messages(turns, system?.trim()), max_tokens: 1 };
@@ -158,12 +146,13 @@ interface Given {
  * Yields the pieces of the answer to the last turn. Uploads the files again if the node lacks one.
  */
 async function* piecesFor(
+  chat: string,
   turns: Turn[],
   signal: AbortSignal,
   { system, kept }: Given,
 ): AsyncGenerator<string> {
   const to = addressOf(turns);
-  const attempt = () => ask({ ...to, messages: messages(turns, system) }, signal);
+  const attempt = () => ask(chat, { ...to, messages: messages(turns, system) }, signal);
   try {
     return yield* attempt();
   } catch (cause) {
@@ -210,7 +199,6 @@ async function putAfter(
   // The question is not lost if the page is closed now.
   const stored = change(chat, [...before, turn], true);
   const kept = stored.then(() => Promise.all(added.map(({ file, bytes }) => keep(file.id, bytes))));
-  void kept.then(sweepFiles);
   return answerIn(chat, before, turn, { system: current.value.system?.trim(), kept });
 }
 
@@ -262,7 +250,7 @@ async function answerIn(chat: string, before: Turn[], asked: Turn, given: Given)
     if (isWanted()) void changeLast(chat, before.length, turn, false);
   };
   try {
-    for await (const piece of piecesFor([...before, turn], abort.signal, given)) {
+    for await (const piece of piecesFor(chat, [...before, turn], abort.signal, given)) {
       turn = { ...turn, answer: grown(turn.answer, piece) };
       timer ??= setTimeout(show, showEvery);
     }

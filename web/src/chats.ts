@@ -1,11 +1,10 @@
 // The conversations. They stay in this browser.
 import { computed, effect, signal } from '@preact/signals';
-import { createStore, del, entries, get, set, setMany } from 'idb-keyval';
+import { createStore, del, entries, get, set, setMany, values } from 'idb-keyval';
 import type { Answer } from './answer.ts';
 import type { Failure } from './coded.ts';
-import { type ChatFile, filesOf } from './documents/files.ts';
-import { sweep } from './documents/kept.ts';
-import { forgetDocument } from './node.ts';
+import { type ChatFile, filesOf, isLibrary } from './documents/files.ts';
+import { noteTrace } from './traces.ts';
 
 /** A question with all that the user gave with it. */
 export interface Asked {
@@ -39,6 +38,7 @@ export interface Turn extends Asked {
 }
 
 export interface Chat {
+  /** Nobody can guess it. The node knows by it what its models have read of the chat. */
   id: string;
   changed: number; // ms since 1970
   turns: Turn[];
@@ -51,16 +51,22 @@ const store = createStore('murmur', 'chats');
 const newId = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 /** The system prompt that was written last. New chats begin with it. */
 const keptSystem = 'murmur.system';
+/** The chat that has no question yet. It keeps its id, so that its draft is there again. */
+let blankId = newId();
 const newChat = (): Chat => ({
-  id: newId(),
+  id: blankId,
   changed: Date.now(),
   turns: [],
   system: localStorage.getItem(keptSystem) || undefined,
 });
-const removed = new Set<string>();
+
+/** The ids of the chats that were deleted while this page was open. */
+export const removed = signal(new Set<string>());
+const noteRemoved = (id: string) => (removed.value = new Set(removed.value).add(id));
 
 export const chats = signal<Chat[]>([]);
 export const current = signal<Chat>(newChat());
+export const shownId = computed(() => current.value.id);
 /** Whether the browser refused to keep the last change. */
 export const isFull = signal(false);
 /** The words that a chat must have to be listed. */
@@ -90,16 +96,7 @@ const shown = 'murmur.chat';
 const ended = (turn: Turn): Turn =>
   turn.seconds === undefined ? { ...turn, seconds: 0, stopped: true } : turn;
 
-/** Deletes the files that no chat names any more, here and on the node. */
-export async function sweepFiles() {
-  const named = async () => {
-    const stored = (await entries<string, Chat>(store)).map(([, chat]) => chat);
-    return new Set(
-      [...stored, ...chats.value].flatMap((chat) => filesOf(chat.turns)).map((it) => it.id),
-    );
-  };
-  for (const id of await sweep(named).catch(() => [])) await forgetDocument(id);
-}
+export const storedChats = () => values<Chat>(store);
 
 export async function load() {
   const { id: first } = current.value;
@@ -113,7 +110,6 @@ export async function load() {
   const isUntouched = current.value.id === first && current.value.turns.length === 0;
   if (isUntouched) open(sessionStorage.getItem(shown) ?? '');
   effect(() => sessionStorage.setItem(shown, current.value.id));
-  await sweepFiles();
 }
 
 /** Adds chats from elsewhere, under new ids. Returns false, and adds none, if there is no room. */
@@ -138,7 +134,7 @@ export function begin() {
 
 /** Begins a chat with the system prompt of the one that is shown. */
 export function branch() {
-  current.value = { ...newChat(), system: current.value.system };
+  current.value = { ...newChat(), id: newId(), system: current.value.system };
 }
 
 export function open(id: string) {
@@ -146,20 +142,26 @@ export function open(id: string) {
   if (chat) current.value = chat;
 }
 
+/** Deletes a chat in this browser, and notes what the node is to erase. */
 export async function remove(id: string) {
-  removed.add(id);
+  noteTrace('chats', id);
+  for (const file of filesOf(find(id)?.turns ?? [])) {
+    if (!isLibrary(file)) noteTrace('documents', file.id);
+  }
+  // The store takes requests in order, so whoever reacts to what follows finds the chat gone.
+  const deleted = del(id, store).catch(() => undefined);
   chats.value = chats.value.filter((chat) => chat.id !== id);
   if (current.value.id === id) begin();
-  await del(id, store).catch(() => undefined);
+  noteRemoved(id);
+  await deleted;
   news.postMessage(id);
-  await sweepFiles();
 }
 
 /** Tells the other tabs which chat has changed or was removed. */
 const news = new BroadcastChannel('murmur.chats');
 news.onmessage = async ({ data: id }: MessageEvent<string>) => {
   const chat = await get<Chat>(id, store).catch(() => undefined);
-  if (!chat) removed.add(id);
+  if (!chat) noteRemoved(id);
   chats.value = [...(chat ? [chat] : []), ...chats.value.filter((it) => it.id !== id)];
   if (current.value.id === id) current.value = chat ?? newChat();
 };
@@ -168,7 +170,8 @@ const find = (id: string) => [current.value, ...chats.value].find((it) => it.id 
 
 /** Shows a chat's new turns, and keeps them if `isKept`. */
 export async function change(id: string, turns: Turn[], isKept: boolean) {
-  if (removed.has(id)) return;
+  if (removed.value.has(id)) return;
+  if (id === blankId) blankId = newId();
   const chat = { ...find(id), id, changed: Date.now(), turns };
   if (current.value.id === id) current.value = chat;
   if (!isKept) return;

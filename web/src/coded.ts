@@ -40,6 +40,11 @@ export class NodeError extends Error {
     this.code = body.code ?? '';
     this.coded = body.message_coded;
   }
+
+  /** Whether the same request may succeed later: the node was busy, or could not be reached. */
+  get mayPass() {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
 }
 
 /** Returns what was thrown as plain data. The browser's own errors are a failed connection. */

@@ -4,6 +4,7 @@ import { App } from './app.tsx';
 import { load } from './chats.ts';
 import { follow } from './devices/cluster.ts';
 import { followSetup } from './devices/setup.tsx';
+import { followDeletions } from './erasing.ts';
 import { language } from './language.ts';
 import { takeKeyFromAddress } from './node.ts';
 import './style.css';
@@ -19,6 +20,6 @@ effect(() => {
 });
 takeKeyFromAddress();
 render(<App />, document.getElementById('app')!);
-void load();
+void load().then(followDeletions);
 void follow();
 void followSetup();

@@ -93,12 +93,16 @@ export interface Question {
   murmur?: PlanOptions & { trace: 'stream'; sources: 'apart'; kind?: Kind };
 }
 
-/** Asks the node and yields the JSON of each piece of the answer. */
-export async function* ask(question: Question, signal: AbortSignal): AsyncGenerator<string> {
+/** Asks a question of a chat, and yields the JSON of each piece of the answer. */
+export async function* ask(
+  chat: string,
+  question: Question,
+  signal: AbortSignal,
+): AsyncGenerator<string> {
   const response = await request('/v1/chat/completions', {
     method: 'POST',
     signal,
-    headers: { 'Content-Type': 'application/json' },
+    headers: { 'Content-Type': 'application/json', 'Murmur-Chat': chat },
     body: JSON.stringify({ ...question, stream: true, truncation: 'auto' }),
   });
   for await (const { data } of eventsOf(response)) {
@@ -165,6 +169,8 @@ export interface Library {
   id: string;
   name: string;
   files: number;
+  /** Whether it is private: no other device reads it. */
+  local: boolean;
 }
 
 const libraryPath = (query: Record<string, string>) =>
@@ -181,9 +187,24 @@ export async function libraryFiles(name: string) {
 export const addToLibrary = (query: Record<string, string>, bytes: Blob) =>
   send<unknown>(libraryPath(query), bytes, {});
 
+export const makeLibraryPrivate = (name: string) =>
+  request(libraryPath({ name, local: 'true' }), { method: 'POST' });
+
+/** Deletes something, even if the page closes. Returns the members that it has not reached. */
+async function erase(path: string): Promise<string[]> {
+  const response = await request(path, { method: 'DELETE', keepalive: true });
+  const { murmur } = (await response.json()) as { murmur?: { unreached?: string[] } };
+  return murmur?.unreached ?? [];
+}
+
 /** Removes one file, or else the whole library. */
-export const removeFromLibrary = (name: string, file = '') =>
-  request(libraryPath({ name, file }), { method: 'DELETE' });
+export const removeFromLibrary = (name: string, file = '') => erase(libraryPath({ name, file }));
+
+export const forgetDocument = (id: string) =>
+  erase(`/murmur/documents?${new URLSearchParams({ id })}`);
+
+/** Erases a chat from the prompt caches of all members. */
+export const forgetChat = (id: string) => erase(`/murmur/chats/${encodeURIComponent(id)}`);
 
 /** Yields what happens in the cluster, from its state now on. */
 export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {
@@ -355,12 +376,6 @@ export async function deleteBatch({ id, input_file_id: file, metadata, murmur }:
   if (!murmur.task && Object.keys(metadata ?? {}).some((key) => key.startsWith('murmur')))
     await request(filePath(file), { method: 'DELETE' }).catch(() => undefined); // it may be gone
 }
-
-/** Has the node drop a document from its memory, if it is still there. */
-export const forgetDocument = (id: string) =>
-  request(`/murmur/documents?${new URLSearchParams({ id })}`, { method: 'DELETE' }).catch(
-    () => undefined,
-  );
 
 /** Requests a batch's results so far, in the order and format of its input. */
 export const batchResults = (id: string) => request(`${batchPath(id)}/results`);

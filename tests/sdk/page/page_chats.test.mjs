@@ -86,7 +86,7 @@ test('imported text stays text, and a damaged file imports nothing', { skip }, a
 test('the switch keeps chats, and says what stays', { skip }, async (t) => {
   const node = await desk(t);
   const page = await withTools(t, node);
-  await page.getByText('even if you delete the chat here').waitFor();
+  await page.getByText('Deleting the chat, switching this off').waitFor();
   const keep = page.getByRole('switch', { name: /over restarts/ });
   for (const isOn of [true, false]) {
     await keep.click();

@@ -395,7 +395,8 @@ test('a short file is read until it is removed or asked about', { skip }, async 
   await ended();
   await readAhead();
   await put(page, '…');
-  const { body } = await node.asked();
-  assert.deepEqual(node.ahead.at(-1).body, { ...body, max_tokens: 1 });
+  const { body, chat } = await node.asked();
+  assert.deepEqual(node.ahead.at(-1).body, { ...body, model: 'local', max_tokens: 1 });
+  assert.equal(node.ahead.at(-1).chat, chat);
   await ended();
 });

@@ -31,7 +31,7 @@ class Call {
   isClosed = false;
 
   constructor(body, response) {
-    Object.assign(this, { body, response });
+    Object.assign(this, { body, response, chat: response.req.headers['murmur-chat'] });
     response.writeHead(200, { 'Content-Type': 'text/event-stream' }).flushHeaders();
     response.on('close', () => (this.isClosed = true));
   }
@@ -81,6 +81,10 @@ export class PuppetNode {
   routes = {};
   /** The requests that only read attached files ahead. */
   ahead = [];
+  /** The ids of the chats that were deleted, in order. */
+  deletedChats = [];
+  /** The members that its deletions do not reach. */
+  unreached = [];
   #calls = [];
   /** The newest data of the played events, by name. Without any, the real node sends its own. */
   #events = new Map();
@@ -126,6 +130,11 @@ export class PuppetNode {
     if (pageDir && /^\/($|page\/)/.test(pathname))
       return sendPageFile(response, basename(pathname) || 'index.html');
     if (pathname === '/murmur/events' && this.#events.size) return this.#listen(response);
+    if (request.method === 'DELETE' && /^\/murmur\/(documents$|chats\/)/.test(pathname)) {
+      if (searchParams.has('id')) this.documents.delete(searchParams.get('id'));
+      else this.deletedChats.push(basename(pathname));
+      return sendJson(response, 200, { deleted: true, murmur: { unreached: this.unreached } });
+    }
     if (pathname === '/murmur/documents')
       return this.#take(searchParams.get('name'), body, response);
     if (pathname === '/v1/chat/completions') return this.#answer(JSON.parse(body), response);

@@ -1,8 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { drop } from '../asking.ts';
 import { begin, chats, current, isFull, open, search, titles } from '../chats.ts';
+import { nameOf } from '../devices/cluster.ts';
 import { Libraries } from '../documents/library.tsx';
-import { words } from '../language.ts';
+import { unreached } from '../erasing.ts';
+import { listed, words } from '../language.ts';
 import { ChatTools } from './chat_tools.tsx';
 import { Composer } from './composer.tsx';
 import { TurnView } from './turn_view.tsx';
@@ -50,6 +52,20 @@ function Chats() {
   );
 }
 
+function Unreached() {
+  const w = words.value;
+  const names = unreached.value.map(nameOf);
+  if (names.length === 0) return null;
+  return (
+    <p class="notice" role="status">
+      {w.unreached(listed(names), names.length === 1)}{' '}
+      <button class="link" onClick={() => (unreached.value = [])}>
+        {w.close}
+      </button>
+    </p>
+  );
+}
+
 export function AskView() {
   const { id, turns } = current.value;
   const end = useRef<HTMLDivElement>(null);
@@ -83,6 +99,7 @@ export function AskView() {
             {words.value.noRoom}
           </p>
         )}
+        <Unreached />
         <Composer />
       </main>
     </div>

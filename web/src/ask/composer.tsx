@@ -1,7 +1,7 @@
 // Where a question is written, with the settings for its answer.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isBusy, put, questionAhead, stop } from '../asking.ts';
-import { current } from '../chats.ts';
+import { shownId } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
 import { attachments, isUploading, takeAttachments } from '../documents/attachments.ts';
 import { Attachments } from '../documents/chips.tsx';
@@ -30,19 +30,20 @@ function sendDraft() {
  * refused or removed, or another chat is shown, the draft stays for the user to decide.
  */
 function useSending(): [(event: Event) => void, boolean] {
-  const [awaited, setAwaited] = useState<AbortController[]>();
+  const [awaited, setAwaited] = useState<{ chat: string; uploads: AbortController[] }>();
   const isReady = !isUploading.value;
-  useEffect(() => setAwaited(undefined), [current.value.id]);
+  useEffect(() => setAwaited(undefined), [shownId.value]);
   useEffect(() => {
-    if (!awaited || !isReady) return;
+    if (awaited?.chat !== shownId.value || !isReady) return;
     setAwaited(undefined);
     const refused = attachments.value.filter((it) => it.refusal).map((it) => it.abort);
-    if (!awaited.some((it) => it.signal.aborted || refused.includes(it))) sendDraft();
+    if (!awaited.uploads.some((it) => it.signal.aborted || refused.includes(it))) sendDraft();
   }, [awaited, isReady]);
   const send = (event: Event) => {
     event.preventDefault();
+    const uploads = attachments.value.filter((it) => !it.refusal).map((it) => it.abort);
     if (!isUploading.value) sendDraft();
-    else if (draft.value.trim()) setAwaited(attachments.value.filter((it) => !it.refusal).map((it) => it.abort));
+    else if (draft.value.trim()) setAwaited({ chat: shownId.value, uploads });
   };
   return [send, awaited !== undefined];
 }
@@ -50,14 +51,15 @@ function useSending(): [(event: Event) => void, boolean] {
 /** Milliseconds for which a request must stay the same: typing a system prompt changes it. */
 const settleTime = 200;
 
-/** Lets the node read short attachments while the user writes the question. */
+/** Lets this device read short attachments while the user writes the question. */
 function useReadingAhead() {
+  const chat = shownId.value;
   const question = questionAhead(pictures.value);
   useLayoutEffect(() => {
     if (!question) return undefined;
     const abort = new AbortController();
     const read = async () => {
-      for await (const _ of ask(question, abort.signal));
+      for await (const _ of ask(chat, question, abort.signal));
     };
     // The real question reports any error.
     const timer = setTimeout(() => read().catch(() => undefined), settleTime);
@@ -65,7 +67,7 @@ function useReadingAhead() {
       clearTimeout(timer);
       abort.abort();
     };
-  }, [JSON.stringify(question)]);
+  }, [chat, JSON.stringify(question)]);
 }
 
 function paste(event: ClipboardEvent) {
@@ -91,7 +93,7 @@ export function Composer() {
   const area = useRef<HTMLTextAreaElement>(null);
   const models = devices.value.map((it) => `${it.model} ${it.state}`).join();
   useEffect(() => void seesPictures().then((sees) => (canSee.value = sees)), [models]);
-  useLayoutEffect(() => area.current?.focus(), [current.value.id, attachments.value.length]);
+  useLayoutEffect(() => area.current?.focus(), [shownId.value, attachments.value.length]);
 
   const add = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     trouble.value = '';

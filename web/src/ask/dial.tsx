@@ -15,7 +15,7 @@ import {
   strongestJoins,
   takesSamples,
 } from '../asking.ts';
-import { ownName } from '../devices/cluster.ts';
+import { dependsOn, ownName } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { type Kind, offeredNames } from '../node.ts';
 import { current } from '../chats.ts';
@@ -30,15 +30,19 @@ function StayHere() {
   const hasPictures =
     [pictures.value, ...current.value.turns.map((it) => it.pictures)].flat().length > 0;
   if (!hasDocuments.value && !hasPictures && !staysHere.value) return null;
+  const obstacle = dependsOn.value && w.notAlone[dependsOn.value](ownName.value);
   return (
-    <label title={w.stayHereHint(ownName.value)}>
-      <input
-        type="checkbox"
-        checked={staysHere.value}
-        onChange={({ currentTarget: it }) => (choseToStay.value = it.checked)}
-      />
-      <span>{w.stayHere}</span>
-    </label>
+    <>
+      <label title={obstacle ?? w.stayHereHint(ownName.value)}>
+        <input
+          type="checkbox"
+          checked={staysHere.value}
+          onChange={({ currentTarget: it }) => (choseToStay.value = it.checked)}
+        />
+        <span>{w.stayHere}</span>
+      </label>
+      {obstacle && staysHere.value && <p role="note">{obstacle}</p>}
+    </>
   );
 }
 

@@ -13,7 +13,8 @@ export type Outlook =
   /** The device depends on the question, or the node does not say. */
   | { way: 'best'; count: number };
 
-const mayBeAsked = (it: Device) => it.isOwn || !(it.doesOwnWorkOnly || it.getsNoPrompts);
+const mayBeAsked = (it: Device) =>
+  it.isOwn || !(it.doesOwnWorkOnly || it.getsNoPrompts || it.upgrade || it.needsConsent);
 const able = (devices: Device[]) =>
   devices.filter((it) => isHere(it) && it.model !== '' && mayBeAsked(it));
 

@@ -104,6 +104,26 @@ function Splitting({ device }: { device: Device }) {
   );
 }
 
+/** Shows what keeps work and texts from the device, and how to change that. */
+function Limits({ device }: { device: Device }) {
+  const w = words.value;
+  const own = ownName.value;
+  return (
+    <>
+      {device.upgrade === 'it' && <p class="limit">{w.upgradeIt(device.name)}</p>}
+      {device.upgrade === 'this' && <p class="limit">{w.upgradeThis(own)}</p>}
+      {device.isOutside && <p class="limit">{w.isOutside}</p>}
+      {device.needsConsent && (
+        <p class="limit">
+          {w.needsConsent(own)} <code>murmur up --allow-outside {device.id}</code>
+        </p>
+      )}
+      {device.doesOwnWorkOnly && <p class="limit">{w.ownWorkOnly}</p>}
+      {device.getsNoPrompts && <p class="limit">{w.getsNoPrompts(own)}</p>}
+    </>
+  );
+}
+
 export function Card({ device, activity }: { device: Device; activity?: Activity }) {
   const w = words.value;
   const { type, memoryBytes, model, speed, isOwn } = device;
@@ -131,8 +151,7 @@ export function Card({ device, activity }: { device: Device; activity?: Activity
       </div>
       {isHere(device) && <Help device={device} />}
       {isHere(device) && <Splitting device={device} />}
-      {device.doesOwnWorkOnly && <p class="limit">{w.ownWorkOnly}</p>}
-      {device.getsNoPrompts && <p class="limit">{w.getsNoPrompts(ownName.value)}</p>}
+      <Limits device={device} />
       {model && gossips.value && <Skills device={device} />}
       <footer>
         {allAnswers.value > 0 && <Share count={device.answers} />}

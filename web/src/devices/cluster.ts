@@ -26,6 +26,9 @@ interface Member {
   outvoted?: boolean;
   own_work_only?: boolean;
   prompts_withheld?: boolean;
+  upgrade?: 'it' | 'this';
+  outside?: boolean;
+  gets_prompts?: boolean;
   answers?: number;
   stands_on?: Holding[];
   missing_bytes?: number;
@@ -106,6 +109,9 @@ function fromMember(reported: Member): Device {
     isOutvoted: member.outvoted ?? false,
     doesOwnWorkOnly: member.own_work_only ?? false,
     getsNoPrompts: member.prompts_withheld ?? false,
+    upgrade: member.upgrade,
+    isOutside: member.outside ?? false,
+    needsConsent: !member.self && member.outside === true && member.gets_prompts === false,
     adds: member.adds_coded,
     couldAdd: member.could_add_coded,
     copyFrom: member.copy_from,
@@ -148,6 +154,13 @@ export const devices = computed<Device[]>(() => {
     .sort(
       (a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, undefined, { numeric: true }),
     );
+});
+
+/** What this device's model needs elsewhere, if it does not run on this device alone. */
+export const dependsOn = computed(() => {
+  const own = devices.value.find((it) => it.isOwn);
+  if (own?.isOutside) return 'server';
+  return own && own.standsOn.length > 1 ? 'lenders' : undefined;
 });
 
 /** As JSON, so that views that show only names are not drawn again at each change of a load. */

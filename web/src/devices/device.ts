@@ -69,6 +69,12 @@ export interface Device {
   doesOwnWorkOnly: boolean;
   /** This node's owner has not named it among the devices that may see the prompts. */
   getsNoPrompts: boolean;
+  /** The device with the older protocol: the member, or this one. They do not work together. */
+  upgrade?: 'it' | 'this';
+  /** Its engine is a server outside the home. */
+  isOutside: boolean;
+  /** It is outside, and this node's owner has not agreed that it gets the prompts. */
+  needsConsent: boolean;
   /** What it does for the cluster now, and what would add more. */
   adds?: Coded;
   couldAdd?: Coded;

@@ -1,13 +1,16 @@
-// The files of the question that is being written. Each is uploaded as soon as it is attached.
-import { computed, signal } from '@preact/signals';
-import { current } from '../chats.ts';
+// The files of the questions that are being written. Each is uploaded as soon as it is attached;
+// the node shows an upload to no other device.
+import { computed } from '@preact/signals';
+import { PerChat } from '../ask/per_chat.ts';
+import { chats, shownId } from '../chats.ts';
 import { NodeError } from '../coded.ts';
 import type { Library } from '../node.ts';
 import { filesOf, freeName } from './files.ts';
 import { type Accepted, type Cause, causeOf, offer } from './uploads.ts';
 
 export interface Attachment {
-  /** Unique among the attachments. */
+  chat: string;
+  /** Unique in its chat. */
   name: string;
   source: Blob;
   /** The text, if it was pasted; it can go back into the question. */
@@ -19,26 +22,22 @@ export interface Attachment {
   refusal?: { cause: Cause; mayPass: boolean };
 }
 
-export const attachments = signal<Attachment[]>([]);
+export const attachments = new PerChat<Attachment[]>([], (dropped) => {
+  for (const { abort } of dropped) abort.abort();
+});
 const isPending = ({ accepted, refusal }: Attachment) => !accepted && !refusal;
 export const isUploading = computed(() => attachments.value.some(isPending));
 
-function update({ abort }: Attachment, change: Partial<Attachment>) {
-  attachments.value = attachments.value.map((it) =>
-    it.abort === abort ? { ...it, ...change } : it,
-  );
+function update({ chat, abort }: Attachment, change: Partial<Attachment>) {
+  if (abort.signal.aborted) return;
+  const changed = attachments.of(chat).map((it) => (it.abort === abort ? { ...it, ...change } : it));
+  attachments.set(chat, changed);
 }
 
 export function detach({ abort }: Attachment) {
   abort.abort();
   attachments.value = attachments.value.filter((it) => it.abort !== abort);
 }
-
-/**
- * Returns whether the same upload may succeed later: the node was busy, or could not be reached.
- */
-const mayPass = (error: unknown) =>
-  error instanceof NodeError && (error.status === 0 || error.status === 429 || error.status >= 500);
 
 async function send(attachment: Attachment) {
   const { name, source, abort } = attachment;
@@ -50,7 +49,8 @@ async function send(attachment: Attachment) {
       accepted: await offer(name, source, { signal: abort.signal, onProgress }),
     });
   } catch (error) {
-    update(attachment, { refusal: { cause: causeOf(error), mayPass: mayPass(error) } });
+    const mayPass = error instanceof NodeError && error.mayPass;
+    update(attachment, { refusal: { cause: causeOf(error), mayPass } });
   }
 }
 
@@ -62,15 +62,17 @@ export function enqueue(attachment: Attachment) {
   queue = queue.then(() => send(attachment));
 }
 
-export function attach(wanted: string, source: Blob, pasted?: string) {
-  const taken = [...filesOf(current.value.turns), ...attachments.value].map((it) => it.name);
+export function attach(chat: string, wanted: string, source: Blob, pasted?: string) {
+  const turns = chats.value.find((it) => it.id === chat)?.turns ?? [];
+  const taken = [...filesOf(turns), ...attachments.of(chat)].map((it) => it.name);
   const attachment = {
+    chat,
     name: freeName(wanted, taken),
     source,
     pasted,
     abort: new AbortController(),
   };
-  attachments.value = [...attachments.value, attachment];
+  attachments.set(chat, [...attachments.of(chat), attachment]);
   enqueue(attachment);
 }
 
@@ -79,10 +81,11 @@ export function attachLibrary({ id, name }: Library) {
   if (attachments.value.some((it) => it.accepted?.file.id === id)) return;
   const source = new Blob([]);
   const accepted = { file: { id, name, bytes: 0, pages: null }, bytes: source, notes: [] };
-  attachments.value = [...attachments.value, { name, source, abort: new AbortController(), accepted }];
+  const attachment = { chat: shownId.value, name, source, abort: new AbortController(), accepted };
+  attachments.value = [...attachments.value, attachment];
 }
 
-/** Removes all attachments. Returns those that were accepted, and the names of the others. */
+/** Removes the shown chat's attachments. Returns those that were accepted, and the names of the others. */
 export function takeAttachments(): { accepted: Accepted[]; refused: string[] } {
   const all = attachments.value;
   attachments.value = [];

@@ -11,7 +11,7 @@ export interface ChatFile {
   tokens?: number;
 }
 
-export const isLibrary = ({ id }: ChatFile) => id.startsWith('library-');
+export const isLibrary = ({ id }: { id: string }) => id.startsWith('library-');
 
 /** The largest file that a node takes: DocumentService::kFileBytesMax. */
 export const bytesMax = 52 * 2 ** 20;

@@ -2,15 +2,24 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { NodeError } from '../coded.ts';
+import { noteUnreached } from '../erasing.ts';
 import { words } from '../language.ts';
-import { addToLibrary, type Library, libraryFiles, listLibraries, removeFromLibrary } from '../node.ts';
-import { staysHere } from '../asking.ts';
+import {
+  addToLibrary,
+  type Library,
+  libraryFiles,
+  listLibraries,
+  makeLibraryPrivate,
+  removeFromLibrary,
+} from '../node.ts';
 import { Alert } from '../saying.tsx';
 import { attachLibrary } from './attachments.ts';
+import { libraries } from './texts.ts';
 import { type Cause, causeOf } from './uploads.ts';
 
-const libraries = signal<Library[]>([]);
 const refresh = async () => (libraries.value = await listLibraries().catch(() => []));
+/** The user's choice for the next folder. It stays while another view is shown. */
+const keepsPrivate = signal(false);
 
 /** As `murmur library` makes it, so that either can update what the other one has added. */
 const stampOf = (file: File) => `${file.size}-${Math.floor(file.lastModified)}`;
@@ -21,27 +30,60 @@ const isAboutFile = (error: unknown) =>
 /** Makes a library equal to a folder. Returns the causes for the files that were refused. */
 async function update(chosen: File[], onProgress: (done: number, all: number) => void) {
   const name = chosen[0]!.webkitRelativePath.split('/')[0]!;
+  const isPrivate = keepsPrivate.value;
   const files = chosen.filter((it) => !it.webkitRelativePath.includes('/.'));
   const stale = new Map((await libraryFiles(name)).map((it) => [it.file, it.stamp]));
   // A browser tells no path, so another folder of this name is known only by its files.
   const pathOf = (file: File) => file.webkitRelativePath.slice(name.length + 1);
   const lost = stale.size - files.filter((it) => stale.get(pathOf(it)) === stampOf(it)).length;
   if (lost > 0 && !confirm(words.value.replacesLibrary(name, lost, stale.size))) return [];
+  if (isPrivate && stale.size > 0) await makeLibraryPrivate(name); // also if no file has changed
   const refusals: Cause[] = [];
   for (const [index, file] of files.entries()) {
     onProgress(index, files.length);
     const path = pathOf(file);
     const stamp = stampOf(file);
     try {
-      if (stale.get(path) !== stamp) await addToLibrary({ name, file: path, stamp, local: String(staysHere.value) }, file);
+      const query = { name, file: path, stamp, local: String(isPrivate) };
+      if (stale.get(path) !== stamp) await addToLibrary(query, file);
       stale.delete(path);
     } catch (error) {
       if (!isAboutFile(error) && (error as NodeError).status !== 413) throw error;
       refusals.push(causeOf(error));
     }
   }
-  for (const file of stale.keys()) await removeFromLibrary(name, file);
+  for (const file of stale.keys()) noteUnreached(await removeFromLibrary(name, file));
   return refusals;
+}
+
+function Row({ library, work }: { library: Library; work: (task: Promise<unknown>) => void }) {
+  const w = words.value;
+  const { name, files, local } = library;
+  const makePrivate = () => confirm(w.staysPrivate(name)) && work(makeLibraryPrivate(name));
+  return (
+    <li>
+      <div>
+        <button class="link" onClick={() => attachLibrary(library)}>
+          {w.askLibrary(name, files)}
+        </button>
+        <small>
+          {local ? w.isPrivate : w.isShared}{' '}
+          {!local && (
+            <button class="link" onClick={makePrivate}>
+              {w.makePrivate}
+            </button>
+          )}
+        </small>
+      </div>
+      <button
+        class="quiet"
+        aria-label={w.detach(name)}
+        onClick={() => work(removeFromLibrary(name).then(noteUnreached))}
+      >
+        ×
+      </button>
+    </li>
+  );
 }
 
 export function Libraries() {
@@ -66,20 +108,18 @@ export function Libraries() {
       <summary>{w.libraries}</summary>
       <ul>
         {libraries.value.map((it) => (
-          <li key={it.id}>
-            <button class="link" onClick={() => attachLibrary(it)}>
-              {w.askLibrary(it.name, it.files)}
-            </button>
-            <button
-              class="quiet"
-              aria-label={w.detach(it.name)}
-              onClick={() => void work(removeFromLibrary(it.name).then(() => []))}
-            >
-              ×
-            </button>
-          </li>
+          <Row key={it.id} library={it} work={(task) => void work(task.then(() => []))} />
         ))}
       </ul>
+      <label>
+        <input
+          type="checkbox"
+          checked={keepsPrivate.value}
+          disabled={progress !== undefined}
+          onChange={(event) => (keepsPrivate.value = event.currentTarget.checked)}
+        />{' '}
+        {w.keepPrivate}
+      </label>
       <button disabled={progress !== undefined} onClick={() => input.current?.click()}>
         {progress ?? w.keepFolder}
       </button>

@@ -6,7 +6,7 @@ import { listed, words } from '../language.ts';
 import { Alert } from '../saying.tsx';
 import { FileButton } from './file_button.tsx';
 import type { ChatFile } from './files.ts';
-import { type Accepted, type Cause, causeOf, offer } from './uploads.ts';
+import { abandonedUploads, type Accepted, type Cause, causeOf, offer } from './uploads.ts';
 
 export function Missing({ files, index }: { files: ChatFile[]; index: number }) {
   const w = words.value;
@@ -23,6 +23,7 @@ export function Missing({ files, index }: { files: ChatFile[]; index: number }) 
     } catch (error) {
       setCause(causeOf(error));
     }
+    abandonedUploads.value += 1; // those that were not asked with
     setBusy(false);
   };
   return (

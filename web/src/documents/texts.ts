@@ -1,8 +1,10 @@
 // Says in the user's language how large a file is, where a passage stands, and who read how much.
+import { signal } from '@preact/signals';
 import type { Answer } from '../answer.ts';
 import { paired } from '../coded.ts';
 import { nameOf } from '../devices/cluster.ts';
 import { listed, spoken, words } from '../language.ts';
+import type { Library } from '../node.ts';
 import { say } from '../saying.tsx';
 import { type ChatFile, isLibrary } from './files.ts';
 import type { Citation, Report } from './reading.ts';
@@ -13,7 +15,11 @@ export function sizeOf(bytes: number): string {
   return `${Math.ceil((10 * bytes) / 2 ** 20) / 10} MB`;
 }
 
+/** The node's libraries, as it has listed them last. */
+export const libraries = signal<Library[]>([]);
+
 export function extentOf(file: ChatFile): string {
+  if (libraries.value.some((it) => it.id === file.id && it.local)) return words.value.privateLibrary;
   if (isLibrary(file)) return words.value.library;
   return file.pages ? words.value.pages(file.pages) : sizeOf(file.bytes);
 }

@@ -77,6 +77,15 @@ export const en = {
   copyThere: 'To do that, type this on that device:',
   ownWorkOnly: 'Takes no work from other devices.',
   getsNoPrompts: (own: string) => `Is not allowed to see what is asked on ${own}.`,
+  upgradeIt: (name: string) =>
+    `Runs an older Murmur, so it gets no work and gives none. Upgrade ${name}; it needs no new ` +
+    'pairing.',
+  upgradeThis: (own: string) =>
+    `Runs a newer Murmur, so it gets no work and gives none. Upgrade ${own}; it needs no new ` +
+    'pairing.',
+  isOutside: 'Its model runs on a server outside your home.',
+  needsConsent: (own: string) =>
+    `It gets no text from ${own} until the owner of ${own} agrees there with:`,
 
   rename: (name: string) => `Rename ${name}`,
   deviceName: 'Name of the device',
@@ -202,6 +211,10 @@ export const hant: typeof en = {
   copyThere: '請在那台裝置上輸入：',
   ownWorkOnly: '不接受其他裝置的工作。',
   getsNoPrompts: (own) => `不能看到在 ${own} 上提出的問題。`,
+  upgradeIt: (name) => `它的 Murmur 版本較舊，所以不接工作，也不分派工作。請升級 ${name}，不必重新配對。`,
+  upgradeThis: (own) => `它的 Murmur 版本較新，所以不接工作，也不分派工作。請升級 ${own}，不必重新配對。`,
+  isOutside: '它的模型在你家以外的伺服器上執行。',
+  needsConsent: (own) => `它不會收到 ${own} 的任何文字，除非 ${own} 的擁有者在那裡用這個指令同意：`,
 
   rename: (name) => `重新命名 ${name}`,
   deviceName: '裝置名稱',
@@ -321,6 +334,10 @@ export const hans: typeof en = {
   copyThere: '请在那台设备上输入：',
   ownWorkOnly: '不接受其他设备的工作。',
   getsNoPrompts: (own) => `不能看到在 ${own} 上提出的问题。`,
+  upgradeIt: (name) => `它的 Murmur 版本较旧，所以不接工作，也不分派工作。请升级 ${name}，不必重新配对。`,
+  upgradeThis: (own) => `它的 Murmur 版本较新，所以不接工作，也不分派工作。请升级 ${own}，不必重新配对。`,
+  isOutside: '它的模型在你家以外的服务器上运行。',
+  needsConsent: (own) => `它不会收到 ${own} 的任何文字，除非 ${own} 的所有者在那里用这个命令同意：`,
 
   rename: (name) => `重命名 ${name}`,
   deviceName: '设备名称',

@@ -30,6 +30,13 @@ export const en = {
   stayHere: 'This device only',
   stayHereHint: (node: string) =>
     `${node} reads and answers alone. No other device gets the documents.`,
+  notAlone: {
+    lenders: (node: string) =>
+      `The model of ${node} is split over several devices, so ${node} refuses such a question. ` +
+      'Choose a model that fits it alone.',
+    server: (node: string) =>
+      `The model of ${node} runs on a server outside your home, so ${node} cannot answer alone.`,
+  },
   lookup: 'Look it up',
   readAll: 'Read everything',
   minions: 'A supervisor gives jobs (Minions)',
@@ -64,14 +71,24 @@ export const en = {
     `${node} led the readers with ${model}, and saw only their extracts.`,
   rerankerHint: 'A reranker also finds passages that use other words than your question.',
   readTheRest: 'Read the rest',
-  whatRemains:
-    'Also deletes its files on the node. What a model has read stays until it expires, or ' +
-    'murmur forget erases it.',
+  whatRemains: 'Also deletes its files on the node, and what your devices have cached of it.',
+  unreached: (names: string, one: boolean) =>
+    `The deletion has not reached ${names}. ` +
+    (one
+      ? 'It erases what it has read when it is back.'
+      : 'They erase what they have read when they are back.'),
   getReranker: 'Get it in Models',
   hideHint: 'Hide this hint',
   unsure: ' (recognition unsure)',
   library: 'library',
+  privateLibrary: 'private library',
   libraries: 'Libraries',
+  keepPrivate: 'Keep the next folder private',
+  isPrivate: 'Private: no other device reads it.',
+  isShared: 'Your other devices may read it.',
+  makePrivate: 'Make private',
+  staysPrivate: (name: string) =>
+    `From now on, no other device reads the library ${name}, until you remove it. Go on?`,
   askLibrary: (name: string, files: number) => `${name} (${files})`,
   keepFolder: 'Keep or update a folder',
   filesDone: (done: number, all: number) => `${done} of ${all} files`,
@@ -108,6 +125,10 @@ export const hant: typeof en = {
 
   stayHere: '只用這台裝置',
   stayHereHint: (node) => `由 ${node} 獨自閱讀和回答，其他裝置不會收到文件。`,
+  notAlone: {
+    lenders: (node) => `${node} 的模型分散在多台裝置上，所以它會拒絕這類問題。請選擇它能獨自執行的模型。`,
+    server: (node) => `${node} 的模型在你家以外的伺服器上執行，所以它無法獨自回答。`,
+  },
   lookup: '查找',
   readAll: '全部閱讀',
   minions: '由主導者分派工作（Minions）',
@@ -137,13 +158,19 @@ export const hant: typeof en = {
   supervised: (node, model) => `${node} 以 ${model} 主導閱讀，只看到摘錄。`,
   rerankerHint: '重排序模型也能找到用詞和問題不同的段落。',
   readTheRest: '閱讀其餘部分',
-  whatRemains:
-    '也會從節點刪除它的檔案。模型讀過的內容會保留到過期，或被 murmur forget 清除。',
+  whatRemains: '也會刪除它在節點上的檔案，以及你的裝置為它快取的內容。',
+  unreached: (names) => `刪除還沒有傳達到 ${names}。裝置回來後，就會清除讀過的內容。`,
   getReranker: '到「模型」下載',
   hideHint: '隱藏這個提示',
   unsure: '（辨識沒有把握）',
   library: '文件庫',
+  privateLibrary: '私人文件庫',
   libraries: '文件庫',
+  keepPrivate: '將下一個資料夾設為私人',
+  isPrivate: '私人：其他裝置不會閱讀它。',
+  isShared: '你的其他裝置可以閱讀它。',
+  makePrivate: '設為私人',
+  staysPrivate: (name) => `從現在起，其他裝置不會閱讀文件庫 ${name}，直到你移除它。要繼續嗎？`,
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新資料夾',
   filesDone: (done, all) => `${all} 個檔案中的 ${done} 個`,
@@ -178,6 +205,10 @@ export const hans: typeof en = {
 
   stayHere: '只用这台设备',
   stayHereHint: (node) => `由 ${node} 独自阅读和回答，其他设备不会收到文档。`,
+  notAlone: {
+    lenders: (node) => `${node} 的模型分散在多台设备上，所以它会拒绝这类问题。请选择它能独自运行的模型。`,
+    server: (node) => `${node} 的模型在你家以外的服务器上运行，所以它无法独自回答。`,
+  },
   lookup: '查找',
   readAll: '全部阅读',
   minions: '由主导者分派工作（Minions）',
@@ -207,13 +238,19 @@ export const hans: typeof en = {
   supervised: (node, model) => `${node} 以 ${model} 主导阅读，只看到摘录。`,
   rerankerHint: '重排序模型也能找到用词和问题不同的段落。',
   readTheRest: '阅读其余部分',
-  whatRemains:
-    '也会从节点删除它的文件。模型读过的内容会保留到过期，或被 murmur forget 清除。',
+  whatRemains: '也会删除它在节点上的文件，以及你的设备为它缓存的内容。',
+  unreached: (names) => `删除还没有传达到 ${names}。设备回来后，就会清除读过的内容。`,
   getReranker: '到“模型”下载',
   hideHint: '隐藏这个提示',
   unsure: '（识别没有把握）',
   library: '文档库',
+  privateLibrary: '私人文档库',
   libraries: '文档库',
+  keepPrivate: '将下一个文件夹设为私人',
+  isPrivate: '私人：其他设备不会阅读它。',
+  isShared: '你的其他设备可以阅读它。',
+  makePrivate: '设为私人',
+  staysPrivate: (name) => `从现在起，其他设备不会阅读文档库 ${name}，直到你移除它。要继续吗？`,
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新文件夹',
   filesDone: (done, all) => `${all} 个文件中的 ${done} 个`,

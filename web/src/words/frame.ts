@@ -21,8 +21,7 @@ export const en = {
   keepChats: 'Keep what the model has read over restarts',
   keptChatsStay:
     'Long chats then go on at once. Their text stays on this device for 30 days, in files that ' +
-    'only you can read, even if you delete the chat here. Switching this off, or murmur forget, ' +
-    'erases it.',
+    'only you can read. Deleting the chat, switching this off, or murmur forget erases it.',
   remove: 'Delete',
   close: 'Close',
   theme: 'Light or dark',
@@ -66,8 +65,8 @@ export const hant: typeof en = {
   fromFile: '已匯入',
   keepChats: '重新啟動後保留模型讀過的內容',
   keptChatsStay:
-    '長對話之後可以立刻繼續。對話文字會在這台裝置上保留 30 天，存在只有你能讀取的檔案中，' +
-    '即使你在這裡刪除對話也一樣。關閉這個選項，或執行 murmur forget，就會清除。',
+    '長對話之後可以立刻繼續。對話文字會在這台裝置上保留 30 天，存在只有你能讀取的檔案中。' +
+    '刪除對話、關閉這個選項，或執行 murmur forget，就會清除。',
   remove: '刪除',
   close: '關閉',
   theme: '淺色或深色',
@@ -107,8 +106,8 @@ export const hans: typeof en = {
   fromFile: '已导入',
   keepChats: '重新启动后保留模型读过的内容',
   keptChatsStay:
-    '长对话之后可以立刻继续。对话文字会在这台设备上保留 30 天，存在只有你能读取的文件中，' +
-    '即使你在这里删除对话也一样。关闭这个选项，或运行 murmur forget，就会清除。',
+    '长对话之后可以立刻继续。对话文字会在这台设备上保留 30 天，存在只有你能读取的文件中。' +
+    '删除对话、关闭这个选项，或运行 murmur forget，就会清除。',
   remove: '删除',
   close: '关闭',
   theme: '浅色或深色',
