@@ -50,6 +50,7 @@ const toNode = [
   'keys list',
   'keys rotate',
   'arrange --json',
+  'forget',
 ];
 const alone = [
   'version',
@@ -143,7 +144,7 @@ const values = {
   ...{ samples: 4, aggregator: 'strongest', 'no-exam': true, 'store-mb': 64 },
   ...{ 'temporary-store': true, 'work-for': 'self', 'share-with': 'none', lend: '0' },
   ...{ memory: 'auto', 'prompt-cache-mb': 64, reranker: 'none' },
-  ...{ guesser: 'off', withhold: 'all' },
+  ...{ guesser: 'off', withhold: 'all', 'prompt-disk-mb': 0, 'keep-chats': true },
 };
 /** Other ways to write a value. */
 const spellings = [

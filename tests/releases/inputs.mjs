@@ -40,6 +40,26 @@ export async function startCatalogue(t) {
   return { hub, env: { HF_ENDPOINT: hub.url, MURMUR_CATALOGUE: arranged } };
 }
 
+/** An owner's catalogue, with a model of startHub(). Its path is below the home folder. */
+export const catalogue = {
+  path: '.local/share/murmur/catalogue.toml',
+  model: 'home-7b',
+  text: `[family.home]
+languages = "en de"
+good_at = "recipes"
+
+[model."home-7b"]
+repo = "test/whole"
+quant = "Q8_0"
+megabytes = 4700
+family = "home"
+quality = 50
+layers = 32
+width = 4096
+vocabulary = 32000
+`,
+};
+
 export const system = 'Be brief.';
 export const questions = ['Grüße, 世界: is "\\" a 😀?', 'What is 6 * 7?'];
 

@@ -47,6 +47,7 @@ export async function ownership(node, note) {
     ['phone/close', {}],
   ];
   for (const [name, body, status] of probes) await probe(`POST /murmur/${name}`, { body, status });
+  await probe('GET /murmur/chats');
   await probe('GET /murmur/phone');
   await probe('GET /murmur/setup');
   await probe('GET /murmur/arrangements');

@@ -13,6 +13,7 @@ import { stateOf } from './browser_state.mjs';
 import { essential } from './facts.mjs';
 import {
   batch,
+  catalogue,
   evaluation,
   evaluationOfPlans,
   halfBytes,
@@ -132,6 +133,8 @@ test("the exam's results and the owner's settings, if it has an exam", async (t)
   await change(desk, '/murmur/verdicts', { run: trace.run, right: false });
   await change(desk, '/murmur/rename', { display_name: 'Küche 世界' });
   await change(desk, '/murmur/lend', { bytes: 70e6 });
+  const keepsChats = await offers(program, 'up', '--keep-chats');
+  if (keepsChats) await change(desk, '/murmur/chats', { keep: true });
   await eventually(isOver, 'the exam has no further questions', 300_000);
   const peers = await desk.get('/murmur/peers');
   const { lending } = await desk.get('/murmur/models');
@@ -153,6 +156,7 @@ test("the exam's results and the owner's settings, if it has an exam", async (t)
     lending: pick(lending, 'bytes'),
     attic: { own_work_only: true },
     withheld: withheld.slice(1),
+    keepsChats,
     members,
   });
 });
@@ -205,6 +209,14 @@ test('an arrangement whose download has not ended, if it makes any', async (t) =
   fs.rmSync(join(program.home, 'arranged/models'), { recursive: true });
   fs.rmSync(join(program.home, 'arranged/jobs'), { recursive: true, force: true });
   keep(program, 'arranged');
+});
+
+test("an owner's catalogue, if it reads one", async (t) => {
+  const program = new Program(t, file);
+  fs.mkdirSync(dirname(join(program.home, catalogue.path)), { recursive: true });
+  program.write(catalogue.path, catalogue.text);
+  const { stdout } = await program.run(['pull'], { env: { HF_ENDPOINT: (await startHub(t)).url } });
+  if (stdout.includes(catalogue.model)) keep(program, catalogue.path, 'catalogue.toml');
 });
 
 test('a saved chat', async (t) => {
@@ -290,6 +302,26 @@ test("the page's attachments and settings, if it takes files", async (t) => {
   await eventually(async () => (await keptFiles(page, 'count')) === 1, 'the bytes are kept');
   await reload(page);
   saveJson('attachments.json', await stateOf(page));
+});
+
+test("the page's export of a private chat with a file, if it makes one", async (t) => {
+  const program = new Program(t, file);
+  if (!(await offers(program, 'ask', '--file'))) return;
+  const page = await open(t, await serveReader(program));
+  const tools = page.getByText('Move or keep chats');
+  if ((await tools.count()) === 0) return;
+  await page.getByText('More settings').click();
+  await page.getByRole('textbox', { name: 'System prompt' }).fill(system);
+  await attach(page, { [shed.name]: shed.text });
+  await page.getByRole('checkbox', { name: 'This device only' }).check();
+  await put(page, shed.question);
+  await page.locator('.turn .end').waitFor();
+  await tools.click();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('button', { name: 'Export all chats' }).click(),
+  ]);
+  save('export.json', fs.readFileSync(await download.path()));
 });
 
 test('no file tells of this machine', () => {

@@ -6,13 +6,15 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { ended, upload } from '../sdk/support/batch_api.mjs';
 import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/support/batch_store.mjs';
-import { put, skip } from '../sdk/support/browser.mjs';
+import { open, put, skip } from '../sdk/support/browser.mjs';
 import { binary, eventually, scratch, tinyModel } from '../sdk/support/murmur.mjs';
+import { choose } from '../sdk/support/page_files.mjs';
 import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {
   arranged,
   batch,
+  catalogue,
   evaluation,
   evaluationOfPlans,
   halfBytes,
@@ -119,6 +121,7 @@ async function ownersFolders(t, release) {
   assertContains(peers, said.desk, 'desk');
   assertContains(await attic.get('/murmur/peers'), said.attic, 'attic');
   assertContains((await desk.get('/murmur/models')).lending, said.lending, 'lending');
+  if (said.keepsChats) assert.equal((await desk.get('/murmur/chats')).keep, true);
   for (const name of said.withheld ?? []) {
     const folder = join(program.home, 'owners', 'attic', 'models');
     for (const it of [name, 'open']) cpSync(tinyModel(1), join(folder, `${it}.gguf`));
@@ -179,6 +182,15 @@ async function arrangement(t, release) {
   await eventually(() => order(program.home).done, 'the order is done');
   const { number, model, parts } = order(recorded(release));
   assertContains(order(program.home), { number, model, parts });
+}
+
+async function ownersCatalogue(t, release) {
+  const program = new Program(t, binary);
+  const path = join(program.home, catalogue.path);
+  cpSync(recorded(release, 'catalogue.toml'), path);
+  const hub = await startHub(t);
+  await program.output(['pull', catalogue.model], { env: { HF_ENDPOINT: hub.url } });
+  assert.deepEqual(readFileSync(join(path, `../models/${catalogue.model}.gguf`)), modelBytes);
 }
 
 async function savedChat(t, release) {
@@ -289,6 +301,21 @@ async function pageAttachments(t, release) {
   );
 }
 
+/** The export lacks the file's bytes, so the page asks for them. */
+async function pageExport(t, release) {
+  const page = await open(t, await serveReader(new Program(t, binary)));
+  await page.getByText('Move or keep chats').click();
+  await page.getByLabel('Import chats').setInputFiles(recorded(release, 'export.json'));
+  await page.getByRole('button', { name: shed.question, exact: true }).click();
+  await page.locator('.question').getByText(shed.name).waitFor();
+  await page.locator('.document').getByText(shed.fact).first().waitFor();
+  await page.getByRole('button', { name: `System prompt ${system}` }).waitFor();
+  assert.ok(await page.getByRole('checkbox', { name: 'This device only' }).isChecked());
+  await put(page, shed.question);
+  await choose(page, { [shed.name]: shed.text }, 'Attach again');
+  await page.locator('.turn').nth(1).locator('.sources').getByText(`${shed.name}, line 3`).waitFor();
+}
+
 for (const release of releases) {
   const has = (name) => existsSync(recorded(release, name));
   const it = (sentence, check, options = {}) =>
@@ -306,6 +333,8 @@ for (const release of releases) {
   if (has('plans')) it('an evaluation of plans with settings is not asked again', plansFolder);
   if (has('ruler')) it('a folder of RULER gives its scores without asking again', rulerFolder);
   if (has('speeds.toml')) it('the simulator takes its profile of speeds', speeds);
+  if (has('catalogue.toml')) it("a model of the owner's catalogue is pulled", ownersCatalogue);
+  if (has('export.json')) it('an exported chat is imported, and stays private', pageExport, { skip });
   if (has('attachments.json')) {
     it("the page's settings hold, and its files reach a new node", pageAttachments, { skip });
   }
