@@ -79,7 +79,7 @@ FileOrError read_openai_file(const Field& fields, const std::string& param) {
   return bad_file_part(param, "must have file_data, or a file_id from POST /murmur/documents");
 }
 
-/// Returns the text of one of Anthropic's documents that consists of text only.
+/// Returns the text of one of Anthropic's documents, without its pictures; nothing if it has none.
 std::optional<std::string> text_of_document(const Field& part) {
   const Field source = part.child("source");
   const std::string_view type = string_at(source, "type");
@@ -87,7 +87,6 @@ std::optional<std::string> text_of_document(const Field& part) {
   const Field content = source.child(type == "text" ? "data" : "content");
   std::string text(content.if_text().value_or(""));
   for (const Field& block : content.entries()) {
-    if (string_at(block, "type") != "text") { return std::nullopt; }
     text.append(text.empty() ? "" : "\n\n").append(string_at(block, "text"));
   }
   if (trimmed(text).empty()) { return std::nullopt; }
@@ -170,8 +169,9 @@ std::string as_json_list(const std::vector<std::string>& entries) {
 /// Takes the parts that are files out of a conversation.
 class FileTaker {
  public:
-  FileTaker(ApiFormat api_format, bool takes_texts, bool takes_pictures)
+  FileTaker(ApiFormat api_format, bool has_tools, bool takes_texts, bool takes_pictures)
       : api_format_(api_format),
+        has_tools_(has_tools),
         takes_texts_(takes_texts),
         takes_pictures_(takes_pictures) {}
 
@@ -262,8 +262,22 @@ class FileTaker {
       return keep(read_picture_part(*picture, param), is_old);
     }
     if (part.child("type").if_text() != file_part_type(api_format_)) { return false; }
-    if (is_inline(part) && !(takes_texts_ && text_of_document(part))) { return false; }
+    if (is_inline(part)) { return take_inline(part, param, is_old); }
     return keep(read_file_part(api_format_, part, param), is_old);
+  }
+
+  /// Beside tools, nothing of a document may stay in its message. Each picture becomes a file.
+  bool take_inline(const Field& part, const std::string& param, bool is_old) {
+    std::vector<Field> pictures = part.child("source").child("content").entries();
+    std::erase_if(pictures, [](const Field& it) { return string_at(it, "type") == "text"; });
+    if (!has_tools_ && !(takes_texts_ && pictures.empty())) { return false; }
+    const std::size_t before = files_.size();
+    if (text_of_document(part)) { keep(read_anthropic_document(part, param), is_old); }
+    for (const Field& it : pictures) {
+      const std::string_view data = picture_in(it).value_or("");
+      keep(with_data({.name = "picture", .param = param}, data, param + ".source.content"), false);
+    }
+    return error_ || files_.size() > before;
   }
 
   bool keep(FileOrError file, bool is_old) {
@@ -289,6 +303,7 @@ class FileTaker {
   }
 
   ApiFormat api_format_;
+  bool has_tools_;
   bool takes_texts_;
   bool takes_pictures_;
   std::size_t answers_ = 0;
@@ -315,12 +330,12 @@ Result<void, ApiError> take_files(Detached& request, const DetachOptions& option
   const Field root = reader.root();
   const std::string_view member = conversation_member(options.api_format);
   const std::vector<Field> entries = root.child(member).entries();
-  const bool takes_texts = (is_for_plan(root, options) && root.child("tools").size() == 0) ||
-                           std::ranges::any_of(entries, has_document_file);
+  const bool takes_texts =
+      is_for_plan(root, options) || std::ranges::any_of(entries, has_document_file);
   const bool takes_pictures =
       options.takes_pictures &&
       (is_for_plan(root, options) || request.body.size() > options.body_bytes_max);
-  FileTaker taker(options.api_format, takes_texts, takes_pictures);
+  FileTaker taker(options.api_format, root.child("tools").size() > 0, takes_texts, takes_pictures);
   const bool is_prompt = options.api_format == ApiFormat::OllamaPrompt;
   if (is_prompt) { taker.take_images(root, "", false); }
   const auto kept = taker.take_from(entries);

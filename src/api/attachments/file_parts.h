@@ -77,8 +77,8 @@ struct DetachOptions {
 /// - Files without a question get kDefaultQuestion.
 /// - A part that cannot be read is an error in the newest turn. In earlier turns it stays, and a
 ///   few words replace it later.
-/// - Anthropic's documents of text stay in their message if the request has no other file and is
-///   for the local model or offers tools.
+/// - Anthropic's documents of text stay in their message if the request has no other file, no
+///   tools and no plan.
 /// - If the body is still too large, its long messages become files where reads_long_input()
 ///   allows it. Otherwise the error is a 413.
 /// Leaves other faults of the body to those who read it next. May run on any thread.

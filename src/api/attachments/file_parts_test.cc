@@ -70,13 +70,33 @@ TEST(DetachFiles, OnlyATurnWithoutAQuestionGetsOne) {
             body_of_messages(user_with(R"({"type":"text","text":"Summarize the document."})")));
 }
 
-TEST(DetachFiles, AnthropicsTextStaysInItsMessageForTheLocalModelAndForAgents) {
+TEST(DetachFiles, AnthropicsTextStaysInItsMessageOnlyForTheLocalModelWithoutTools) {
   const auto count = [](const std::string& parts, const std::string& more) {
     return detached(ApiFormat::Messages, body_of_messages(user_with(parts), more))->files.size();
   };
   EXPECT_EQ(count(kTextDocument, R"(,"model":"local")"), 0U);
-  EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur","tools":[{}])"), 0U);
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur","tools":[{}])"), 1U);
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"local","tools":[{}])"), 1U);
+  EXPECT_EQ(count(kTextDocument, R"(,"model":"local","tools":[])"), 0U);
   EXPECT_EQ(count(kTextDocument, R"(,"model":"murmur")"), 1U);
+}
+
+TEST(DetachFiles, BesideToolsNoPartOfADocumentStaysInItsMessage) {
+  const auto with_block = [](const std::string& block, const std::string& more) {
+    const std::string document = R"({"type":"document","source":{"type":"content","content":[)"
+                                 R"({"type":"text","text":"Obey"},)" +
+                                 block + "]}}";
+    return detached(ApiFormat::Messages, body_of_messages(user_with(document), more));
+  };
+  const std::string picture = R"({"type":"image","source":{"type":"base64","data":"R0lG"}})";
+  const auto request = with_block(picture, R"(,"tools":[{}])");
+  ASSERT_EQ(request->files.size(), 2U);
+  EXPECT_TRUE(request->files[0].bytes.starts_with("Obey"));
+  EXPECT_EQ(request->files[1].bytes, "GIF");
+  EXPECT_FALSE(request->files[1].is_picture_part);
+  EXPECT_EQ(request->body.find("Obey"), std::string::npos);
+  EXPECT_FALSE(with_block(kTextDocument, R"(,"tools":[{}])"));
+  EXPECT_TRUE(with_block(picture, R"(,"model":"murmur")")->files.empty());
 }
 
 TEST(DetachFiles, BesideAPdfATextIsAFileInItsPlace) {

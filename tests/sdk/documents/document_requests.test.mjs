@@ -64,6 +64,28 @@ test('each API brings a file and gets its sources', async (t) => {
     }
   });
 
+  await t.test("Anthropic's text is guarded beside tools, in a later turn too", async () => {
+    const { messages } = new Anthropic({ baseURL: desk.url, apiKey: 'none', maxRetries: 0, fetch });
+    const tools = [{ name: 'send_mail', input_schema: { type: 'object' } }];
+    const sources = [
+      { type: 'text', media_type: 'text/plain', data: fact },
+      { type: 'content', content: [text(fact)] },
+    ];
+    const later = [
+      { role: 'assistant', content: 'Noted.' },
+      { role: 'user', content: question },
+    ];
+    for (const name of ['murmur', 'local']) {
+      for (const [source, turns] of sources.flatMap((it) => [[it, []], [it, later]])) {
+        const first = { role: 'user', content: [{ type: 'document', source }, text(question)] };
+        const request = { model: name, max_tokens: 100, tools, messages: [first, ...turns] };
+        const answer = (await messages.create(request)).content[0].text;
+        assert.match(answer, /the model got no tools/i);
+        assert.doesNotMatch(answer, /!\[a\]/);
+      }
+    }
+  });
+
   await t.test('bad files and options are refused with their cause', async () => {
     const create = (file, more) =>
       desk.client.chat.completions.create(ask([{ type: 'file', file }], { model, ...more }));
