@@ -1,9 +1,11 @@
 #include <cstdint>
+#include <filesystem>
 #include <string>
 #include <vector>
 
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
+#include "cli/node/agent_setup.h"
 #include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
 #include "platform/process.h"
@@ -12,47 +14,6 @@ namespace murmur::cli {
 namespace {
 
 constexpr std::uint64_t kAgentContext = 32'768;
-/// A processor may read an agent's first prompt for an hour.
-constexpr const char* kPatienceMs = "3600000";
-
-struct Connection {
-  std::string url;
-  std::string key;
-  std::uint64_t context_tokens = 0;
-};
-
-/// These two set the agent's variables, and return its arguments.
-std::vector<std::string> prepare_codex(const Connection& node) {
-  platform::set_variable("MURMUR_API_KEY", node.key);
-  const std::string provider = "model_providers.murmur.";
-  std::vector<std::string> arguments;
-  for (const std::string& setting :
-       {std::string("model=\"murmur\""), std::string("model_provider=\"murmur\""),
-        "model_context_window=" + std::to_string(node.context_tokens), provider + "name=\"Murmur\"",
-        provider + "base_url=\"" + node.url + "/v1\"", provider + "env_key=\"MURMUR_API_KEY\"",
-        provider + "stream_idle_timeout_ms=" + kPatienceMs}) {
-    arguments.insert(arguments.end(), {"-c", setting});
-  }
-  return arguments;
-}
-
-std::vector<std::string> prepare_claude(const Connection& node) {
-  const std::vector<std::pair<const char*, std::string>> variables{
-      {"ANTHROPIC_BASE_URL", node.url},
-      {"ANTHROPIC_AUTH_TOKEN", node.key},
-      {"ANTHROPIC_API_KEY", ""},
-      {"ANTHROPIC_MODEL", "murmur"},
-      {"ANTHROPIC_DEFAULT_HAIKU_MODEL", "murmur"},
-      {"ANTHROPIC_DEFAULT_SONNET_MODEL", "murmur"},
-      {"ANTHROPIC_DEFAULT_OPUS_MODEL", "murmur"},
-      {"CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC", "1"},
-      {"CLAUDE_CODE_MAX_CONTEXT_TOKENS", std::to_string(node.context_tokens)},
-      {"CLAUDE_CODE_MAX_OUTPUT_TOKENS", std::to_string(node.context_tokens / 8)},
-      {"CLAUDE_STREAM_IDLE_TIMEOUT_MS", kPatienceMs},
-      {"API_TIMEOUT_MS", kPatienceMs}};
-  for (const auto& [name, value] : variables) { platform::set_variable(name, value); }
-  return {};
-}
 
 /// Returns the node's state afterwards. The error is the exit code, and was reported.
 Result<NodeHealth, int> widen_context(const NodeAddress& node) {
@@ -91,8 +52,8 @@ int launch_command(const CommandLine& line) {
   Options options(
       {"launch",
        "Starts Codex or Claude Code, which must be installed, with the running node as\n"
-       "its model. Changes none of the agent's settings. The node loads its model with\n"
-       "a context of 32,768 tokens, if that fits and it was started without --ctx.",
+       "its only provider. Changes none of the agent's files. The node loads its model\n"
+       "with a context of 32,768 tokens, if that fits and it was started without --ctx.",
        "[FLAGS] codex|claude [-- FLAGS OF THE AGENT]",
        "murmur launch codex\nmurmur launch claude -- -p \"Explain main.c\""});
   add_node_flags(options, flags);
@@ -121,12 +82,15 @@ int launch_command(const CommandLine& line) {
   if (!health) { return health.error(); }
   std::string url = full_url(flags.url);
   while (url.ends_with('/') || url.ends_with("/v1")) { url.resize(url.rfind('/')); }
-  const Connection connection{url, node->api_key.empty() ? "none" : node->api_key,
-                              health->context_tokens > 0 ? health->context_tokens : kAgentContext};
-  std::vector<std::string> words = (agent == "codex" ? prepare_codex : prepare_claude)(connection);
-  words.insert(words.end(), arguments->after_dashes.begin(), arguments->after_dashes.end());
+  const AgentConnection connection{
+      url, node->endpoint.host, node->api_key.empty() ? "none" : node->api_key,
+      flags.ca_path.empty() ? "" : std::filesystem::absolute(flags.ca_path).string(),
+      health->context_tokens > 0 ? health->context_tokens : kAgentContext};
+  const auto words =
+      (agent == "codex" ? prepare_codex : prepare_claude)(connection, arguments->after_dashes);
+  if (!words) { return report("launch", words.error().message, kUsage); }
   return report("launch",
-                "cannot run " + *program + ": " + platform::become(*program, words).message,
+                "cannot run " + *program + ": " + platform::become(*program, *words).message,
                 kFailed);
 }
 
