@@ -48,6 +48,8 @@ install(FILES completion.zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-com
   RENAME _murmur)
 # A plain `cmake --install` stays below its prefix: this is the package's alone.
 install(FILES murmur.service DESTINATION lib/systemd/system COMPONENT system EXCLUDE_FROM_ALL)
+install(FILES murmur.rules DESTINATION share/polkit-1/rules.d RENAME 60-murmur.rules
+  COMPONENT system EXCLUDE_FROM_ALL)
 install(FILES murmur.toml DESTINATION /etc/murmur COMPONENT system EXCLUDE_FROM_ALL)
 
 set(CPACK_GENERATOR DEB)

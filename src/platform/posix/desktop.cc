@@ -42,20 +42,29 @@ bool open_in_browser(const std::string& url) {
          Child::start({.program = *opener, .arguments = {url}, .niceness = 0, .outlives_us = true});
 }
 
-// The system's tool holds the lock while `cat` reads our pipe, which even a kill closes. It runs in
-// the background of a shell that ends at once, so there is no child to wait for later.
+// A tool holds its lock while `cat` reads our pipe, which even a kill closes. It runs in the
+// background of a shell that ends at once, so there is no child to wait for later.
 std::shared_ptr<void> stay_awake() {
-  constexpr bool kIsMac = kSystem == System::MacOs;
-  // Desktops obey "sleep". Without a login, logind usually grants only "idle".
+  // The lock "idle" would keep KDE's screen unlocked. GNOME's timer obeys only its own session's
+  // locks. A user may log in during the work, so logind is asked until it agrees, and GNOME's lock
+  // is taken anew before the last one ends.
+  constexpr const char* kOnLinux = R"(exec 3<&0
+    a_minute_passes() { timeout 60 cat; [ $? = 124 ]; }
+    until systemd-inhibit --what=sleep --who=Murmur --why="It is working" cat; do
+      a_minute_passes || break
+    done <&3 &
+    command -v gnome-session-inhibit && while :; do
+      gnome-session-inhibit --inhibit suspend --app-id Murmur --reason "It is working" \
+        timeout 90 cat <&3 &
+      a_minute_passes || break
+    done <&3 &)";
   constexpr const char* kScript =
-      kIsMac ? R"(exec 3<&0; "$0" -i cat <&3 &)" : R"(exec 3<&0; for what in idle:sleep idle; do
-                    "$0" --what=$what --who=Murmur --why="It is working" cat && break; done <&3 &)";
-  const auto tool = find_on_path(kIsMac ? "caffeinate" : "systemd-inhibit");
+      kSystem == System::MacOs ? "exec 3<&0; caffeinate -i cat <&3 &" : kOnLinux;
   auto [its_end, our_end] = File::pipe();
-  // A container's first process would inherit the tool.
-  if (!tool || !our_end || own_process_id() == 1) { return nullptr; }
+  // A container's first process would inherit the tools.
+  if (!our_end || own_process_id() == 1) { return nullptr; }
   const Result<Child> shell = Child::start({.program = "/bin/sh",
-                                            .arguments = {"-c", kScript, *tool},
+                                            .arguments = {"-c", kScript},
                                             .niceness = 0,
                                             .input = its_end.descriptor(),
                                             .outlives_us = true,

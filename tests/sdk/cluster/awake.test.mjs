@@ -1,5 +1,5 @@
-// A device stays awake while it works, and its exam waits on a battery. A script stands in for
-// systemd-inhibit, and a folder for the kernel's power supplies.
+// A device stays awake while it works, and its exam waits on a battery. Scripts stand in for
+// the desktop's tools, and a folder for the kernel's power supplies.
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -58,24 +58,45 @@ test('a job keeps the device awake until it ends, or the node is killed', { skip
   await lock.held();
   node.signal('SIGKILL');
   await lock.released();
-  const once = ['--what=idle:sleep', 'released'];
+  const once = ['--what=sleep', 'released'];
   assert.deepEqual(lock.lines(), [...once, ...once]);
 });
 
-test('a member takes what logind grants, and a refusal does no harm', { skip }, async (t) => {
-  const refusing = logind(t, 'nothing');
+test('a member stays awake, and a refusal does no harm', { skip }, async (t) => {
+  const refusing = logind(t, 'idle');
   const desk = await gossipNode(t, 'desk', ['up'], holder(t));
-  const lock = logind(t, 'idle');
+  const lock = logind(t);
   await gossipNode(t, 'attic', ['join', desk.token], holder(t));
   await eventually(async () => (await desk.health()).peers.up.length === 1, 'desk knows attic');
   const hangUp = hold(desk, { model: 'murmur:moa' });
   await lock.held();
-  await eventually(() => refusing.lines().length === 2, 'desk has tried both');
+  await eventually(() => refusing.lines().length > 0, 'desk has tried');
   await pause(2000);
-  assert.deepEqual(lock.lines(), ['refused', '--what=idle']);
-  assert.deepEqual(refusing.lines(), ['refused', 'refused']);
+  assert.deepEqual(lock.lines(), ['--what=sleep']);
+  assert.deepEqual(refusing.lines(), ['refused'], 'the lock "idle" would keep a screen unlocked');
   assert.equal((await desk.health()).status, 'ok');
   hangUp();
+});
+
+test('a user who logs in during the work keeps GNOME awake too', { skip }, async (t) => {
+  const refusing = logind(t, 'nothing');
+  const [folder] = process.env.PATH.split(':');
+  const log = join(folder, 'gnome');
+  const tools = {
+    'gnome-session-inhibit': `echo "$1 $2" >>'${log}'; shift 6; "$@"; echo released >>'${log}'`,
+    timeout: `seconds=$(($1 / 30)); shift; PATH='${usualPath}' exec timeout $seconds "$@"`,
+  };
+  for (const [name, text] of Object.entries(tools)) {
+    writeFileSync(join(folder, name), `#!/bin/sh\n${text}`, { mode: 0o755 });
+  }
+  writeFileSync(log, '');
+  const count = (line) => readFileSync(log, 'utf8').split(`${line}\n`).length - 1;
+  const node = await startNode(t, 'desk', holder(t));
+  hold(node);
+  await eventually(() => count('--inhibit suspend') > 2, 'GNOME is asked again');
+  await eventually(() => refusing.lines().length > 1, 'logind is asked again');
+  node.signal('SIGKILL');
+  await eventually(() => count('--inhibit suspend') === count('released'), 'all locks end');
 });
 
 test('a download keeps the device awake', { skip }, async (t) => {
@@ -87,7 +108,7 @@ test('a download keeps the device awake', { skip }, async (t) => {
   const pulled = await run(['pull', 'maker/tiny', '--data', scratch(t)], { env });
   assert.equal(pulled.code, 0, pulled.stderr);
   await lock.released();
-  assert.deepEqual(lock.lines(), ['--what=idle:sleep', 'released']);
+  assert.deepEqual(lock.lines(), ['--what=sleep', 'released']);
 });
 
 test('a lender stays awake while it computes, but not for an idle lease', { skip }, async (t) => {
