@@ -23,6 +23,7 @@
 #include "models/hub.h"
 #include "models/members/member_search.h"
 #include "models/members/shared_models.h"
+#include "models/pull.h"
 #include "net/asio.h"
 #include "net/crypto/sha256.h"
 #include "platform/power.h"
@@ -66,9 +67,10 @@ std::size_t next_read(std::uint64_t offset, std::uint64_t bytes) {
 /// Apart from close(), it is used on the network's thread.
 class ModelService::Impl {
  public:
-  Impl(asio::any_io_executor executor, std::string folder)
+  Impl(asio::any_io_executor executor, std::string folder, models::ModelFilter is_withheld)
       : executor_(std::move(executor)),
-        store_(std::move(folder)) {}
+        store_(std::move(folder)),
+        is_withheld_(std::move(is_withheld)) {}
 
   static asio::awaitable<void> serve(std::shared_ptr<Impl> self, BulkStream stream,
                                      boost::json::object request) {
@@ -105,6 +107,15 @@ class ModelService::Impl {
   }
 
  private:
+  /// Returns the rule for every kind of request. It may ask a model's source, so it blocks.
+  [[nodiscard]] models::ModelFilter may_send() const {
+    return [store = store_, is_withheld = is_withheld_](const models::StoredModel& model) {
+      if (is_withheld(model)) { return false; }
+      const Result<models::Hub> hub = models::find_hub(models::process_environment);
+      return is_public(hub ? with_access(model, *hub, store) : model);
+    };
+  }
+
   /// Runs `work` on the disk's thread. It must own all that it uses: a stopping network destroys
   /// the task that waits for it.
   template <class Value>
@@ -128,8 +139,9 @@ class ModelService::Impl {
   }
 
   asio::awaitable<Result<void>> send_manifests(BulkStream& stream, std::string source) {
-    std::function<Result<std::vector<models::Manifest>>()> find = [store = store_, source] {
-      return models::shared_manifests(store, source);
+    std::function<Result<std::vector<models::Manifest>>()> find = [store = store_, source,
+                                                                   counts = may_send()] {
+      return models::shared_manifests(store, source, counts);
     };
     const auto manifests = co_await on_disk(std::move(find));
     if (!manifests) { co_return manifests.error(); }
@@ -139,8 +151,9 @@ class ModelService::Impl {
 
   /// Sends a list with the manifest of this model, or an empty one.
   asio::awaitable<Result<void>> send_manifest(BulkStream& stream, std::string name) {
-    std::function<Result<std::optional<models::Manifest>>()> find = [store = store_, name] {
-      return store.folder().empty() ? std::nullopt : models::shared_manifest(store, name);
+    std::function<Result<std::optional<models::Manifest>>()> find = [store = store_, name,
+                                                                     counts = may_send()] {
+      return store.folder().empty() ? std::nullopt : models::shared_manifest(store, name, counts);
     };
     auto found = co_await on_disk(std::move(find));
     if (!found) { co_return found.error(); }
@@ -181,8 +194,9 @@ class ModelService::Impl {
 
   /// Returns null if the store has no such file.
   asio::awaitable<Result<SharedFilePtr>> find_file(BulkStream& stream, FileRequest wanted) {
-    std::function<Result<models::SharedMatches>()> find = [store = store_, wanted] {
-      return models::find_shared(store, wanted.sha256, wanted.bytes);
+    std::function<Result<models::SharedMatches>()> find = [store = store_, wanted,
+                                                           counts = may_send()] {
+      return models::find_shared(store, wanted.sha256, wanted.bytes, counts);
     };
     const auto matches = co_await on_disk(std::move(find));
     if (!matches) { co_return matches.error(); }
@@ -220,14 +234,16 @@ class ModelService::Impl {
 
   asio::any_io_executor executor_;  // the network's
   models::Store store_;
+  models::ModelFilter is_withheld_;
   std::map<std::string, std::string> hashes_;  // of files without a manifest, by their versions
   std::mutex mutex_;
   bool is_closed_ = false;  // guarded by mutex_
   asio::thread_pool disk_{1};
 };
 
-ModelService::ModelService(BulkNetwork& network, std::string folder)
-    : impl_(std::make_shared<Impl>(network.executor(), std::move(folder))) {
+ModelService::ModelService(BulkNetwork& network, std::string folder,
+                           models::ModelFilter is_withheld)
+    : impl_(std::make_shared<Impl>(network.executor(), std::move(folder), std::move(is_withheld))) {
   network.serve(kModelService, [impl = impl_](BulkStream stream, boost::json::object request) {
     return Impl::serve(impl, std::move(stream), std::move(request));
   });

@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "lending/bulk_network.h"
 #include "lending/bulk_stream.h"
+#include "models/members/shared_models.h"
 #include "platform/sockets.h"
 
 namespace murmur::lending {
@@ -18,13 +19,13 @@ namespace murmur::lending {
 /// The name of the service on bulk connections (docs/dev/peer_protocol.md).
 inline constexpr const char* kModelService = "model";
 
-/// Sends members the models in this node's store. It reads and hashes on a thread of its own, so a
-/// slow disk delays neither the node nor a lease.
+/// Sends members the public models in this node's store. It reads and hashes on a thread of its
+/// own, so a slow disk delays neither the node nor a lease.
 class ModelService {
  public:
   /// Adds the service to `network`, which must outlive this object. With an empty `folder` it
-  /// answers that it has no models.
-  ModelService(BulkNetwork& network, std::string folder);
+  /// answers that it has no models. `is_withheld` is called on the service's own thread.
+  ModelService(BulkNetwork& network, std::string folder, models::ModelFilter is_withheld);
   ~ModelService();  ///< Waits for a running read. Transfers then fail.
   ModelService(const ModelService&) = delete;
   ModelService& operator=(const ModelService&) = delete;

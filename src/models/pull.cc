@@ -44,6 +44,28 @@ Result<Listing> read_listing(const Hub& hub, const std::string& repo, const std:
   return listed;
 }
 
+/// Returns whether the source gives this model to a stranger; nothing if it does not tell.
+std::optional<bool> ask_as_stranger(const Manifest& model, const Hub& stranger) {
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  WebClient client(stranger, [end] { return std::chrono::steady_clock::now() < end; });
+  if (model.repo.empty()) {
+    PlannedFile file{.url = model.url};
+    // The size tells the file from a page that asks for a password.
+    const bool is_given = parse_url(model.url) && probe_file(client, file) &&
+                          std::ranges::count(model.files, file.bytes, &ManifestFile::bytes) > 0;
+    return is_given ? std::optional(true) : std::nullopt;
+  }
+  std::string json;
+  const auto head = client.get(
+      listing_url(stranger, model.repo), {}, [](const WebHead& /*head*/) { return true; },
+      [&json](std::string_view bytes) { return json.append(bytes).size() <= kListingBytesMax; });
+  if (!head || !head->is_success()) {
+    return head && head->status == 401 ? std::optional(false) : std::nullopt;
+  }
+  const auto listed = parse_listing(json);
+  return listed ? listed->is_public : std::nullopt;
+}
+
 /// One call of pull(), whose arguments outlive it.
 class Pull {
  public:
@@ -156,6 +178,10 @@ std::optional<std::uint64_t> Pull::size_of(const KnownModel& model) {
 
 Result<Pulled> Pull::pull_from(const FileReference& wanted) {
   PullPlan plan = plan_pull(hub_, wanted, request_.name);
+  const std::string& url = plan.files.front().url;
+  if (url == without_query(url) && authorization(hub_, url).empty()) {
+    plan.manifest.is_public = true;
+  }
   members_.search(store_.folder(), plan.manifest.url);
   if (stopped_) { return Error{"stopped"}; }
   // The hub tells hashes, by which a member finds a file from any source.
@@ -212,6 +238,10 @@ Result<Pulled> Pull::pull_from_repository(const HubReference& wanted) {
   if (!listed) { return listed.error(); }
   auto planned = plan(wanted, *listed);
   if (!planned) { return planned.error(); }
+  // If a token was sent, only a request without it shows whether it was needed.
+  if (hub_.token.empty() || listed->is_public == false) {
+    planned->manifest.is_public = listed->is_public.value_or(true);
+  }
   return pull_planned(*std::move(planned));
 }
 
@@ -589,7 +619,23 @@ bool Pull::report_progress() {
 Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                     const PullCallbacks& callbacks) {
   const std::shared_ptr<void> awake = platform::stay_awake();
-  return Pull(request, hub, store, callbacks).run();
+  Result<Pulled> pulled = Pull(request, hub, store, callbacks).run();
+  if (auto model = pulled ? store.find(pulled->manifest.name) : std::nullopt) {
+    (void)with_access(*std::move(model), hub, store);
+  }
+  return pulled;
+}
+
+StoredModel with_access(StoredModel model, const Hub& hub, Store store) {
+  if (!model.manifest || model.manifest->is_public) { return model; }
+  const Manifest before = *model.manifest;
+  model.manifest->is_public = ask_as_stranger(before, {hub.endpoint, ""});
+  if (!model.manifest->is_public) { return model; }
+  const auto lock = store.lock(model.name);
+  // A pull may have replaced the model meanwhile.
+  const auto present = lock && *lock ? store.find(model.name) : std::nullopt;
+  if (present && present->manifest == before) { (void)store.keep(*model.manifest); }
+  return model;
 }
 
 std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub, Store store) {

@@ -51,6 +51,10 @@ struct Pulled {
 [[nodiscard]] std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub,
                                                          Store store);
 
+/// Returns the model with Manifest::is_public, which it also stores. If the manifest does not say,
+/// asks the source without any secret, for two seconds at most. It stays missing without an answer.
+[[nodiscard]] StoredModel with_access(StoredModel model, const Hub& hub, Store store);
+
 /// Decides how often, and after which pauses, a failed request is retried. Does not use a clock.
 class RetryPolicy {
  public:

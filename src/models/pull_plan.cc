@@ -166,6 +166,8 @@ Result<Listing> parse_listing(std::string_view json) {
   Listing listing;
   listing.revision = root["sha"].text().value_or("main");
   if (!is_model_name(listing.revision)) { listing.revision = "main"; }
+  if (root["gated"].exists()) { listing.is_public = root["gated"].json() == "false"; }
+  if (root["private"].json() == "true") { listing.is_public = false; }
   std::vector<HubFile> files;
   const std::vector<openai::Field> entries = root["siblings"].items(kFilesMax);
   std::vector<std::string> paths;

@@ -37,6 +37,7 @@ struct Listing {
   std::string revision;                  ///< the commit, so that what is pulled cannot change
   std::vector<HubModel> models;          ///< the largest last
   std::vector<HubFile> checkpoint = {};  ///< see checkpoint_among()
+  std::optional<bool> is_public = {};    ///< neither gated nor private; missing: it does not say
 };
 
 /// Marks accessories by their names. A complete model may be named after the adapter or drafter

@@ -51,6 +51,7 @@ std::string to_json(const Manifest& manifest) {
                      {"quant", manifest.quant},
                      {"revision", manifest.revision},
                      {"url", manifest.url}};
+  if (manifest.is_public) { whole["public"] = *manifest.is_public; }
   if (manifest.has_projector()) {  // earlier releases take all of `files` for parts of the model
     whole["projector"] = files.back();
     files.pop_back();
@@ -66,7 +67,8 @@ Result<Manifest> manifest_from_json(std::string_view text) {
                     .repo = text_of(root["repo"]),
                     .quant = text_of(root["quant"]),
                     .revision = text_of(root["revision"]),
-                    .url = text_of(root["url"])};
+                    .url = text_of(root["url"]),
+                    .is_public = root["public"].boolean()};
   std::vector<openai::Field> files = root["files"].items(kSplitFilesMax);
   if (root["projector"].exists() && !files.empty()) { files.push_back(root["projector"]); }
   for (const openai::Field& file : files) {

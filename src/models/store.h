@@ -29,6 +29,8 @@ struct Manifest {
   std::string revision;  ///< of the repository
   std::string url;       ///< instead of a repository; without its query, which may contain secrets
   std::vector<ManifestFile> files;  ///< not empty; the first is the one to load
+  /// Whether its source gives it to anybody. Missing if that is not known.
+  std::optional<bool> is_public = {};
 
   [[nodiscard]] std::uint64_t bytes() const;
   /// Returns whether the last of the files is the model's projector.

@@ -13,9 +13,11 @@
 #include "base/numbers.h"
 #include "base/text.h"
 #include "daemon/device/model_list.h"
+#include "daemon/settings/withheld.h"
 #include "daemon/split/split_planner.h"
 #include "lending/lender.h"
 #include "models/advice.h"
+#include "models/members/shared_models.h"
 #include "models/names.h"
 #include "models/store.h"
 #include "models/supply.h"
@@ -156,12 +158,13 @@ HousemateReport Arranger::report() {
                           std::ranges::count(it.newer_models, it.model) > 0)) {
     it.own_models = {*figures_};
   }
-  std::erase_if(it.stored, [&](const std::string& name) {  // members cannot copy a link
+  std::erase_if(it.stored, [&](const std::string& name) {  // members cannot copy these
     std::error_code gone;
     const auto file = name == "embedder" ? std::nullopt : store_.find(name);
-    const bool is_link = file && std::filesystem::is_symlink(file->path, gone);
-    if (is_link) { it.own_models.push_back(*models::find_known(name)); }
-    return is_link;
+    const bool stays_here = file && (std::filesystem::is_symlink(file->path, gone) ||
+                                     !is_public(*file) || is_withheld(config.withheld, *file));
+    if (stays_here) { it.own_models.push_back(*models::find_known(name)); }
+    return stays_here;
   });
   for (const std::string& file : follower_.record().used) {
     if (!it.has(file)) { it.unwanted.push_back(file); }
@@ -242,7 +245,14 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
     }
     if (it.lend_limit == 0) { it.lendable_bytes = 0; }
   }
+  // A model that the hub refuses and no member hands out runs only where it is.
+  std::vector<std::string> bound = held;
+  std::erase_if(bound, [&](const std::string& name) {
+    const auto stores = [&](const auto& it) { return std::ranges::count(it.stored, name) > 0; };
+    return std::ranges::any_of(members, stores) || !models::is_refused(store_, name);
+  });
   for (models::Housemate& it : members) {
+    it.unwanted.insert(it.unwanted.end(), bound.begin(), bound.end());
     if (purpose == Purpose::Copy) { it.newer_models = held; }
   }
   if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {

@@ -10,6 +10,7 @@
 #include "daemon/device/engine_host.h"
 #include "daemon/device/model_list.h"
 #include "daemon/settings/data_folder.h"
+#include "daemon/settings/withheld.h"
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
 #include "models/members/shared_models.h"
@@ -21,11 +22,12 @@ namespace asio = boost::asio;
 
 namespace {
 
-/// Returns the size of the node's model if it lies in the models folder, where members can copy it.
+/// Returns the size of the node's model if members can copy it.
 std::uint32_t offered_mebibytes(const NodeConfig& config) {
   const models::Store store(models_folder(config));
   for (const models::StoredModel& model : store.models()) {
-    if (is_same_file(model.path, config.model_path) && models::shared_manifest(store, model.name)) {
+    if (is_same_file(model.path, config.model_path) && is_public(model) &&
+        !is_withheld(config.withheld, model) && models::shared_manifest(store, model.name)) {
       return static_cast<std::uint32_t>(model.bytes >> 20U) + 1;
     }
   }

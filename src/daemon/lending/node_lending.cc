@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "base/text.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/core/core_loop.h"
+#include "daemon/settings/withheld.h"
 #include "lending/lender.h"
 #include "net/asio.h"
 #include "net/task_group.h"
@@ -309,7 +311,8 @@ lending::ModelRelay::Cluster relay_cluster(const NodeLending& lending, bool expe
 ModelSharing::ModelSharing(const boost::asio::any_io_executor& executor, NodeLending& lending,
                            const Cluster& cluster, const NodeConfig& config,
                            const std::string& folder)
-    : service_(lending.network(), config.work_for == kWorkForSelf ? "" : folder),
+    : service_(lending.network(), config.work_for == kWorkForSelf ? "" : folder,
+               std::bind_front(is_withheld, config.withheld)),
       relay_(executor, lending.network(),
              relay_cluster(lending, !cluster.seeds().empty() || config.cluster.token)) {
   if (const auto listening = relay_.listen(folder); !listening) {

@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "daemon/device/engine_host.h"
 #include "daemon/device/model_list.h"
+#include "daemon/settings/withheld.h"
 #include "engine/child_process.h"
 #include "engine/gguf_shape.h"
 #include "engine/quants.h"
@@ -24,32 +25,6 @@
 namespace murmur::daemon {
 namespace asio = boost::asio;
 namespace {
-
-std::vector<std::string> aliases_of(const models::StoredModel& model) {
-  std::vector<std::string> names{model.name};
-  if (!model.manifest || model.manifest->repo.empty()) { return names; }
-  const models::Manifest& source = *model.manifest;
-  const std::string repo = "hf.co/" + source.repo;
-  names.insert(names.end(), {repo, repo + ':' + source.quant, repo + ':' + model.name,
-                             repo + ':' + source.files.front().name});
-  for (const models::KnownModel& known : models::catalogue()) {
-    if (is_known(model, known)) { names.emplace_back(known.name); }
-    if (known.repo == source.repo || known.weights == source.repo) {
-      names.push_back(std::string(known.name) + ':' + source.quant);
-    }
-  }
-  for (const char* const role : {"embedder", "reranker"}) {
-    if (is_known(model, *models::find_known(role))) { names.emplace_back(role); }
-  }
-  return names;
-}
-
-/// Takes the name of a file too, and one of Ollama's without its tag.
-bool is_meant_by(std::string_view withheld, const wire::ModelOffer& offer) {
-  const std::string name = models::stem_of(models::base_name(trimmed(withheld)));
-  return name == kWithholdAll || openai::is_called(offer, trimmed(withheld)) ||
-         openai::is_called(offer, name) || offer.name.starts_with(name + ':');
-}
 
 /// Reads some megabytes of the file, so it runs on a thread of its own.
 asio::awaitable<Result<wire::ModelOffer>> read_offer(models::StoredModel model,

@@ -221,7 +221,8 @@ std::vector<PullPlan> plan_copies(const HubReference& wanted,
     plans.push_back(plan_copy({.name = name.empty() ? choice->name : name,
                                .repo = wanted.repo,
                                .quant = choice->quant,
-                               .revision = choice->revision},
+                               .revision = choice->revision,
+                               .is_public = choice->is_public},
                               *choice));
   }
   return plans;

@@ -38,14 +38,27 @@ bool is_whole(const Store& store, const Manifest& manifest) {
 
 }  // namespace
 
-std::vector<Manifest> shared_manifests(const Store& store, std::string_view source) {
+bool is_public(const StoredModel& model) {
+  const auto is_it = [&](const KnownModel& known) {
+    const std::string& repo = model.manifest->repo;
+    return !repo.empty() && (repo == known.repo || repo == known.weights);
+  };
+  return !model.manifest || model.manifest->is_public.value_or(
+                                std::ranges::any_of(catalogue(), is_it) ||
+                                is_it(*find_known("embedder")) || is_it(*find_known("reranker")));
+}
+
+std::vector<Manifest> shared_manifests(const Store& store, std::string_view source,
+                                       const ModelFilter& counts) {
   std::vector<Manifest> manifests;
   for (StoredModel& model : store.models()) {
     if (!model.manifest) { continue; }
     Manifest& manifest = *model.manifest;
     const bool is_meant =
         manifest.repo.empty() ? manifest.url == source : is_same_name(manifest.repo, source);
-    if (is_meant && is_whole(store, manifest)) { manifests.push_back(std::move(manifest)); }
+    if (is_meant && is_whole(store, manifest) && (!counts || counts(model))) {
+      manifests.push_back(std::move(manifest));
+    }
   }
   return manifests;
 }
@@ -71,9 +84,10 @@ bool has_same_files(const Store& store, const Manifest& here, const Manifest& wa
   });
 }
 
-std::optional<Manifest> shared_manifest(const Store& store, std::string_view name) {
+std::optional<Manifest> shared_manifest(const Store& store, std::string_view name,
+                                        const ModelFilter& counts) {
   const std::optional<StoredModel> model = store.find(name);
-  if (!model) { return std::nullopt; }
+  if (!model || (counts && !counts(*model))) { return std::nullopt; }
   Manifest manifest = model->manifest.value_or(Manifest{.name = model->name});
   for (const std::string& path :
        model->manifest ? std::vector<std::string>() : paths_of(store, *model)) {
@@ -104,12 +118,13 @@ Result<std::string> SharedFile::read(std::uint64_t offset, std::size_t count) co
   return Result<std::string>(boost::system::in_place_value, std::move(piece));
 }
 
-SharedMatches find_shared(const Store& store, std::string_view sha256, std::uint64_t bytes) {
+SharedMatches find_shared(const Store& store, std::string_view sha256, std::uint64_t bytes,
+                          const ModelFilter& counts) {
   SharedMatches matches;
   for (const StoredModel& model : store.models()) {
     if (model.manifest) {
       for (const ManifestFile& file : model.manifest->files) {
-        if (file.sha256 != sha256) { continue; }
+        if (file.sha256 != sha256 || !counts(model)) { continue; }
         if (auto opened = SharedFile::open(store.path_of(file.name), bytes)) {
           return {std::move(opened), {}};
         }
@@ -118,7 +133,7 @@ SharedMatches find_shared(const Store& store, std::string_view sha256, std::uint
     }
     for (const std::string& path : paths_of(store, model)) {
       auto opened = SharedFile::open(path, bytes);
-      if (opened && matches.unlisted.size() < kUnlistedMax) {
+      if (opened && matches.unlisted.size() < kUnlistedMax && counts(model)) {
         matches.unlisted.push_back(std::move(opened));
       }
     }

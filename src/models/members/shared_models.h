@@ -16,13 +16,22 @@
 // All calls block.
 namespace murmur::models {
 
+/// Returns whether a model counts. An empty filter lets all count.
+using ModelFilter = std::function<bool(const StoredModel&)>;
+
+/// Returns false for a model whose source is gated or private, or may be. A model that was put into
+/// the folder by hand has no source, and so counts as public.
+[[nodiscard]] bool is_public(const StoredModel& model);
+
 /// Returns the manifests of the complete models from `source`: a repository, or a URL without its
 /// query.
-[[nodiscard]] std::vector<Manifest> shared_manifests(const Store& store, std::string_view source);
+[[nodiscard]] std::vector<Manifest> shared_manifests(const Store& store, std::string_view source,
+                                                     const ModelFilter& counts = {});
 
 /// Returns the manifest of the complete model with this name. One that was put into the folder by
 /// hand has no source and no hashes.
-[[nodiscard]] std::optional<Manifest> shared_manifest(const Store& store, std::string_view name);
+[[nodiscard]] std::optional<Manifest> shared_manifest(const Store& store, std::string_view name,
+                                                      const ModelFilter& counts = {});
 
 /// Returns whether a file that is no link has this size and hash. If the size fits, it reads the
 /// file for as long as `goes_on` allows.
@@ -60,6 +69,6 @@ struct SharedMatches {
   std::vector<std::shared_ptr<const SharedFile>> unlisted;
 };
 [[nodiscard]] SharedMatches find_shared(const Store& store, std::string_view sha256,
-                                        std::uint64_t bytes);
+                                        std::uint64_t bytes, const ModelFilter& counts);
 
 }  // namespace murmur::models

@@ -31,6 +31,7 @@ export class Hub {
   hashes = {}; // by path, instead of the correct ones
   sizes = {}; // by path, instead of the correct ones
   gated = new Set();
+  listedAs = {}; // by repository: further fields of its listing, which anybody may read
   token = 'hf_secret';
 
   static async start(t, repos, { tls = null, name = '127.0.0.1' } = {}) {
@@ -85,7 +86,8 @@ export class Hub {
     }));
     siblings.push({ rfilename: 'README.md', size: 10, blobId: '0' });
     response.setHeader('Content-Type', 'application/json');
-    response.end(JSON.stringify({ id: repo, sha: 'c0ffee', gated: false, siblings }));
+    const fields = { gated: false, ...this.listedAs[repo] };
+    response.end(JSON.stringify({ id: repo, sha: 'c0ffee', ...fields, siblings }));
   }
 
   load(request, response) {
