@@ -43,7 +43,7 @@ class Subject {
               std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), {}, {}},
                                          {3, "edge-b", endpoint(3), {}, {}},
                                          {3, "pi", endpoint(4), meta("pi", 4), {}}}) {
-    tell(KeyChangeWanted{});
+    tell(KeyListWanted{});
   }
 
   void tell(const Input& input) {

@@ -4,7 +4,7 @@
 //
 // Without an IPv4 address it uses loopback. KEY is at least 32 hex digits, or "-"; JOIN is a port,
 // or "-". Prints a line for each event. Reads commands from stdin: "tags TAG=VALUE ...", "leave",
-// "members", "move PORT", "keys", "rotate KEY". RETRANSMIT_MULT in the environment replaces that
+// "members", "move PORT", "keys". RETRANSMIT_MULT in the environment replaces that
 // number of membership::Config.
 #include <unistd.h>
 
@@ -56,21 +56,10 @@ const char* to_text(gossip::NodeState state) {
   return "";
 }
 
-const char* to_text(membership::KeyChange change) {
-  switch (change) {
-    case membership::KeyChange::Install: return "install";
-    case membership::KeyChange::Use: return "use";
-    case membership::KeyChange::Remove: return "remove";
-    case membership::KeyChange::List: return "list";
-  }
-  return "";
-}
-
-/// Returns "keys install 3 of 3", then the failures, and for a list the keys with the number of
-/// holders.
-std::string described(const membership::KeyChangeEnded& ended) {
-  std::string text = std::string("keys ") + to_text(ended.change) + ' ' +
-                     std::to_string(ended.done) + " of " + std::to_string(ended.members);
+/// Returns "keys list 3 of 3", then the failures, and the keys with the number of holders.
+std::string described(const membership::KeysListed& ended) {
+  std::string text =
+      "keys list " + std::to_string(ended.done) + " of " + std::to_string(ended.members);
   for (const std::string& failure : ended.failures) { text += "; " + failure; }
   for (const auto& [key, count] : ended.keys) { text += ' ' + key + '*' + std::to_string(count); }
   return text;
@@ -101,7 +90,7 @@ std::string line_of(const membership::Notice& notice) {
           [](const membership::JoinFailed& it) {
             return "unreached " + to_string(it.through) + ' ' + it.reason;
           },
-          [](const membership::KeyChangeEnded& it) { return described(it); },
+          [](const membership::KeysListed& it) { return described(it); },
           [](const membership::Gone&) { return std::string("gone"); },
           // A bare member checks no signatures, so it has no opinion on names.
           [](const membership::NameRefused&) { return std::string(); },
@@ -152,8 +141,6 @@ class Program {
                 [this](const membership::Notice& notice) {
                   const std::string line = line_of(notice);
                   if (!line.empty()) { std::cout << line << std::endl; }
-                  const auto* ended = std::get_if<membership::KeyChangeEnded>(&notice);
-                  if (ended != nullptr) { go_on_rotating(*ended); }
                 }),
         orders_(context_, ::dup(STDIN_FILENO)) {
     if (arguments[2] != "-") {
@@ -227,28 +214,13 @@ class Program {
     if (verb == "move" && words >> word && listen(word)) {
       member_.tell(membership::AddressChanged{endpoint(word)});
     }
-    if (verb == "keys") { member_.tell(membership::KeyChangeWanted{}); }
-    if (verb == "rotate" && words >> word) { rotate(from_hex(word)); }
+    if (verb == "keys") { member_.tell(membership::KeyListWanted{}); }
     if (verb == "members") {
       for (const membership::Member& member : member_.core().members()) {
         std::cout << "member " << to_text(member.state) << ' ' << described(*member.record)
                   << std::endl;
       }
     }
-  }
-
-  /// Installs the new key, makes it primary and removes the old one, each step on all members.
-  void rotate(const std::string& key) {
-    using membership::KeyChange;
-    steps_ = {{KeyChange::Remove, std::string(ring_.primary().bytes())}, {KeyChange::Use, key}};
-    member_.tell(membership::KeyChangeWanted{KeyChange::Install, key});
-  }
-  void go_on_rotating(const membership::KeyChangeEnded& ended) {
-    if (ended.done < ended.members) { steps_.clear(); }
-    if (steps_.empty()) { return; }
-    const membership::KeyChangeWanted next = steps_.back();
-    steps_.pop_back();
-    member_.tell(next);
   }
 
   void set_tags(std::istringstream& words) {
@@ -263,7 +235,6 @@ class Program {
   asio::posix::stream_descriptor orders_;
   std::string line_;
   std::unique_ptr<net::GossipTransport> transport_;
-  std::vector<membership::KeyChangeWanted> steps_;  // of a rotation; the next one is at the end
   std::vector<gossip::Endpoint> seeds_;
 };
 

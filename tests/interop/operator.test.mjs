@@ -57,29 +57,22 @@ test('an agent rotates the key of our nodes too', { skip }, async (t) => {
   assertNoComplaint(ring);
 });
 
-test('our node rotates the key of the agents too', { skip }, async (t) => {
-  const [old, fresh] = [randomBytes(16), randomBytes(32)];
-  const ring = await startRing(t, { key: old });
-  const [first] = ring.ours;
-  first.order(`rotate ${fresh.toString('hex')}`);
-  for (const step of ['install', 'use', 'remove']) await first.says(`keys ${step} 4 of 4`);
-  first.order('keys');
-  await first.says(`keys list 4 of 4 ${base64(fresh)}*4`);
-  assert.deepEqual(await listedKeys(ring.agents[1]), { [base64(fresh)]: '4/4' });
-  await assertTheyTalk(ring, 'rotated');
+test('our node lists the keys of the agents too', { skip }, async (t) => {
+  const key = randomBytes(32);
+  const ring = await startRing(t, { key });
+  ring.ours[0].order('keys');
+  await ring.ours[0].says(`keys list 4 of 4 ${base64(key)}*4`);
   assertNoComplaint(ring);
 });
 
 test('who will not change a key says why', { skip }, async (t) => {
   const key = randomBytes(32);
-  const { agents, ours } = await startRing(t, { key });
+  const { agents } = await startRing(t, { key });
   const removal = agents[0].command('keys', `-remove=${base64(key)}`);
   await assert.rejects(removal, ({ stdout, stderr }) => {
     assert.match(stdout + stderr, /ours-1.*the key is the primary/);
     return true;
   });
-  ours[0].order(`rotate ${'00'.repeat(5)}`);
-  await ours[0].says('keys install 0 of 0; a key has 16, 24 or 32 bytes, not 5');
 });
 
 test('queries and events of agents reach all, and all acknowledge', { skip }, async (t) => {

@@ -33,29 +33,6 @@ std::string indented(const std::vector<std::string>& failures) {
   return lines;
 }
 
-std::string in_words(const std::string& step) {
-  if (step == "list") { return "check all keys"; }
-  if (step == "return") { return "use the current key"; }
-  if (step == "clear") { return "remove a leftover key"; }
-  if (step == "install") { return "install the new key"; }
-  if (step == "use") { return "use the new key"; }
-  if (step == "remove") { return "remove the old key"; }
-  if (step == "check") { return "check all keys again"; }
-  return one_line(step);
-}
-
-/// Returns the state after a change that stopped at this step.
-std::string state_after(const std::string& step) {
-  if (step == "use") {
-    return "not all members use the new key yet, and the old one still works everywhere";
-  }
-  if (step == "remove" || step == "check") {
-    return "the new key is in use, but some members may still accept an old one (see murmur keys "
-           "list)";
-  }
-  return "the old key is still in use";
-}
-
 }  // namespace
 
 std::string listing_text(const http::KeyListing& listing) {
@@ -73,7 +50,8 @@ std::string listing_text(const http::KeyListing& listing) {
 std::string rotation_text(const http::KeyRotation& rotation) {
   std::string text;
   for (const http::KeyRotation::Step& step : rotation.steps) {
-    text += in_words(step.what) + ": " + of(step.done, step.members) + " members\n";
+    text += (step.what == "ask" ? "ready for a new key: " : "use the new key: ") +
+            of(step.done, step.members) + " members\n";
     text += indented(step.failures);
   }
   return text;
@@ -92,8 +70,9 @@ std::string away_text(const http::KeyRotation& rotation) {
 std::string rotation_failure(const http::KeyRotation& rotation) {
   if (rotation.steps.empty()) { return "the node does not report what it did"; }
   if (rotation.complete) { return ""; }
-  return state_after(rotation.steps.back().what) +
-         "; run it again when all members answer, or when the missing ones count as dead";
+  return rotation.steps.size() == 1
+             ? "the old key is still in use; mend those devices or switch them off, and try again"
+             : "those devices missed the new key; run murmur leave and then murmur join on each";
 }
 
 namespace {
@@ -176,10 +155,8 @@ Result<KeysOptions, Stop> parse_keys(const CommandLine& line) {
   Options options(
       {"keys",
        "list shows which keys the members of the cluster hold, by fingerprint.\n"
-       "rotate replaces the key. It installs a new one on all members, then switches to it,\n"
-       "and removes the old ones once all members use the new one. Old join tokens then no\n"
-       "longer work. This does not shut out somebody who has an old token and is listening: to\n"
-       "do that, make a new cluster (murmur leave, murmur up).\n"
+       "rotate gives every member a new key, which the old one does not reveal. Old join\n"
+       "tokens then no longer work. To shut out a member, use murmur remove.\n"
        "token prints a join token with the current key.",
        "list|rotate|token [FLAGS]", kKeysExample});
   add_node_flags(options, keys.node);
@@ -241,9 +218,7 @@ int show_rotation(const std::string& json, Output& output) {
     return report("keys", failure, kFailed);
   }
   output.write(away_text(*rotation));
-  output.write(
-      "old join tokens no longer work, except for somebody who was listening during the change; "
-      "murmur keys token prints a new one\n");
+  output.write("old join tokens no longer work; murmur keys token prints a new one\n");
   return kDone;
 }
 

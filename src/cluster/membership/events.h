@@ -72,12 +72,9 @@ enum class KeyChange : std::uint8_t { Install, Use, Remove, List };
 /// A change that the driver has to carry out.
 using KeyRequestId = StrongId<struct KeyRequestTag>;
 
-/// All members, including this one, have to change their keys. One KeyChangeEnded follows. It comes
-/// at once if the change is refused, for example because another one is running.
-struct KeyChangeWanted {
-  KeyChange change = KeyChange::List;
-  std::string key;  ///< its bytes; ignored for a List
-};
+/// All members, including this one, have to tell their keys. One KeysListed follows. It comes at
+/// once if the request is refused, for example because another one is running.
+struct KeyListWanted {};
 /// The result of a ChangeKeys: exactly one for each.
 struct KeysChanged {
   KeyRequestId request;
@@ -113,7 +110,7 @@ struct DeadlineReached {};
 
 using Input =
     std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted, MetaChanged,
-                 LoadChanged, AddressChanged, KeyChangeWanted, KeysChanged, LeaveWanted,
+                 LoadChanged, AddressChanged, KeyListWanted, KeysChanged, LeaveWanted,
                  MemberRemoved, AddressLeft, DeviceAdmitted, DeadlineReached>;
 
 // The output of a member: orders for the driver, and news for observers.
@@ -202,22 +199,21 @@ struct JoinFailed {
   gossip::Endpoint through;
   std::string reason;
 };
-/// The change of keys that this node asked of all members is over: all have answered, or the time
-/// is up. If `members` is 0, it was refused at once, and the only failure says why.
-struct KeyChangeEnded {
-  KeyChange change = KeyChange::List;
+/// The list of keys that this node asked of all members is complete, or the time is up.
+/// If `members` is 0, it was refused at once, and the only failure says why.
+struct KeysListed {
   std::size_t members = 0;
   std::size_t answered = 0;
   std::size_t done = 0;
   std::vector<std::string> failures;  ///< "name: why"; those that did not answer are not among them
-  std::map<std::string, std::size_t> keys;  ///< of a List: in base64, and how many members have it
+  std::map<std::string, std::size_t> keys;  ///< in base64, and how many members have it
 };
 /// The others have been told; the node may stop.
 struct Gone {};
 
 using Notice =
     std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate, Joined,
-                 JoinFailed, KeyChangeEnded, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
+                 JoinFailed, KeysListed, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
 
 /// Everything that one step orders and reports.
 struct Effects {

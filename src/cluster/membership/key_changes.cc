@@ -25,8 +25,6 @@ std::string objection(KeyChange change, std::string_view key, bool keyed) {
   return checked ? std::string() : checked.error().message.text();
 }
 
-}  // namespace
-
 std::string_view query_name(KeyChange change) {
   switch (change) {
     case KeyChange::Install: return gossip::kInstallKeyQuery;
@@ -36,6 +34,8 @@ std::string_view query_name(KeyChange change) {
   }
   return {};
 }
+
+}  // namespace
 
 std::optional<KeyChange> key_change_of(std::string_view name) {
   for (const KeyChange change :
@@ -118,27 +118,18 @@ std::string KeyChanges::response(const Asker& asker, const KeysChanged& outcome,
   return bytes;
 }
 
-std::optional<std::string> KeyChanges::begin(const KeyChangeWanted& wanted, const Plan& plan,
-                                             Effects& out) {
-  std::string why = objection(wanted.change, wanted.key, keyed_);
-  if (own_) { why = "another change of keys is under way"; }
-  if (!why.empty()) {
-    refuse(wanted, why, out);
-    return std::nullopt;
+bool KeyChanges::begin(const Plan& plan, Effects& out) {
+  if (!keyed_ || own_) {
+    refuse(keyed_ ? "the members are being asked already" : kEmptyKeyring, out);
+    return false;
   }
-  const std::string key = wanted.change == KeyChange::List ? std::string() : wanted.key;
-  own_ = Own{.plan = plan, .request = request_ids_.next(), .result = {.change = wanted.change}};
-  own_->result.members = plan.members;
-  out.actions.push_back(ChangeKeys{own_->request, wanted.change, key});
-  std::string payload;
-  gossip::append_key_request(key, payload);
-  return payload;
+  own_ = Own{.plan = plan, .request = request_ids_.next(), .result = {.members = plan.members}};
+  out.actions.push_back(ChangeKeys{own_->request, KeyChange::List, {}});
+  return true;
 }
 
-void KeyChanges::refuse(const KeyChangeWanted& wanted, std::string_view why, Effects& out) {
-  KeyChangeEnded refused{.change = wanted.change};
-  refused.failures.emplace_back(why);
-  out.notices.push_back(std::move(refused));
+void KeyChanges::refuse(std::string_view why, Effects& out) {
+  out.notices.push_back(KeysListed{.failures = {std::string(why)}});
 }
 
 void KeyChanges::handle(const gossip::QueryResponse& response, Effects& out) {
@@ -151,7 +142,7 @@ void KeyChanges::handle(const gossip::QueryResponse& response, Effects& out) {
 
 void KeyChanges::count(std::string_view from, const gossip::KeyResponse& outcome, Effects& out) {
   if (!own_->heard_from.emplace(from).second) { return; }
-  KeyChangeEnded& result = own_->result;
+  KeysListed& result = own_->result;
   ++result.answered;
   if (outcome.done) {
     ++result.done;

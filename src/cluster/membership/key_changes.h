@@ -16,14 +16,12 @@ namespace murmur::membership {
 
 /// Returns the change that the query with this name asks for, or nothing.
 [[nodiscard]] std::optional<KeyChange> key_change_of(std::string_view name);
-/// Returns the name of the query that asks for this change.
-[[nodiscard]] std::string_view query_name(KeyChange change);
 
 /// Carries out a ChangeKeys for a driver, which only has to save the ring.
 [[nodiscard]] KeysChanged carry_out(const ChangeKeys& order, gossip::Keyring& ring);
 
 /// Changes of the cluster's keys, which Serf's tools make by queries. Others may ask this node for
-/// changes, which the driver carries out. This node may ask all members for one change at a time.
+/// changes, which the driver carries out. This node itself only asks members for their keys.
 class KeyChanges {
  public:
   /// The most changes that wait for the driver; more are refused.
@@ -52,16 +50,14 @@ class KeyChanges {
     std::size_t members = 0;  ///< this one included
     Instant ends_at;          ///< later answers do not count
   };
-  /// Begins a change with this node's own ring and returns the payload of the query. If the change
-  /// cannot begin, returns nothing and reports why.
-  [[nodiscard]] std::optional<std::string> begin(const KeyChangeWanted& wanted, const Plan& plan,
-                                                 Effects& out);
-  /// Reports that a change was refused.
-  static void refuse(const KeyChangeWanted& wanted, std::string_view why, Effects& out);
-  /// Counts a member's answer to the running change. Ignores answers to other queries.
+  /// Begins a list with this node's own ring. If it cannot begin, returns false and reports why.
+  [[nodiscard]] bool begin(const Plan& plan, Effects& out);
+  /// Reports that a list was refused.
+  static void refuse(std::string_view why, Effects& out);
+  /// Counts a member's answer to the running query. Ignores answers to other queries.
   void handle(const gossip::QueryResponse& response, Effects& out);
   void end_if_due(Instant now, Effects& out);
-  /// Returns whether a change that this node asked of all members is running.
+  /// Returns whether a list that this node asked of all members is running.
   [[nodiscard]] bool asks() const { return own_.has_value(); }
   /// Returns when end_if_due() has something to do.
   [[nodiscard]] Instant deadline() const { return own_ ? own_->plan.ends_at : Instant::never(); }
@@ -78,7 +74,7 @@ class KeyChanges {
     Plan plan;
     KeyRequestId request;  // for this node's own ring
     std::set<std::string, std::less<>> heard_from;
-    KeyChangeEnded result;
+    KeysListed result;
   };
 
   void answer(const Asker& asker, const KeysChanged& outcome, Effects& out) const;

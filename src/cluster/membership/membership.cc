@@ -151,8 +151,8 @@ void Membership::on(Instant now, const AddressChanged& input, Effects& out) {
   drop_exchanges("this node's address changed", out);
 }
 
-void Membership::on(Instant now, const KeyChangeWanted& input, Effects& out) {
-  queries_.ask(now, input, out);
+void Membership::on(Instant now, const KeyListWanted& /*input*/, Effects& out) {
+  queries_.ask(now, out);
 }
 
 void Membership::on(Instant now, const KeysChanged& input, Effects& out) {

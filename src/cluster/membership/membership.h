@@ -96,7 +96,7 @@ class Membership {
   void on(Instant now, const MetaChanged& input, Effects& out);
   void on(Instant now, const LoadChanged& input, Effects& out);
   void on(Instant now, const AddressChanged& input, Effects& out);
-  void on(Instant now, const KeyChangeWanted& input, Effects& out);
+  void on(Instant now, const KeyListWanted& input, Effects& out);
   void on(Instant now, const KeysChanged& input, Effects& out);
   void on(Instant now, const LeaveWanted& input, Effects& out);
   void on(Instant now, const MemberRemoved& input, Effects& out);

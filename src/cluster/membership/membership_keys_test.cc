@@ -206,7 +206,7 @@ TEST_F(Keys, ASlowDriverIsNotOverloaded) {
 }
 
 TEST_F(Keys, OnlyMembersAnswerAndOnlyOnce) {
-  tell(KeyChangeWanted{KeyChange::Install, std::string(kNewKey)});
+  tell(KeyListWanted{});
   const KeyRequestId own = ordered()->request;
   const Query query = query_sent();
   const auto answer_as = [&](std::string_view name, std::uint32_t id) {
@@ -220,10 +220,10 @@ TEST_F(Keys, OnlyMembersAnswerAndOnlyOnce) {
   answer_as("me", query.id);
   answer_as("alice", query.id + 1);
   tell(KeysChanged{.request = own, .done = true});
-  EXPECT_FALSE(told<KeyChangeEnded>());
+  EXPECT_FALSE(told<KeysListed>());
   answer_as("alice", query.id);
-  ASSERT_TRUE(told<KeyChangeEnded>());
-  EXPECT_EQ(std::get<KeyChangeEnded>(out_.notices.at(0)).answered, 2U);
+  ASSERT_TRUE(told<KeysListed>());
+  EXPECT_EQ(std::get<KeysListed>(out_.notices.at(0)).answered, 2U);
 }
 
 // Requests to all.
@@ -236,65 +236,36 @@ class KeysOfAll : public testing::Test {
   }
 
   /// Asks all members, and waits for the end.
-  KeyChangeEnded ask(KeyChange change, std::string_view key, std::size_t asker = 0) {
-    const std::size_t before = cluster_.count<KeyChangeEnded>(asker);
-    cluster_.tell(asker, KeyChangeWanted{change, std::string(key)});
+  KeysListed ask(std::size_t asker = 0) {
+    const std::size_t before = cluster_.count<KeysListed>(asker);
+    cluster_.tell(asker, KeyListWanted{});
     EXPECT_TRUE(
-        cluster_.run_until([&] { return cluster_.count<KeyChangeEnded>(asker) > before; }, 10s));
+        cluster_.run_until([&] { return cluster_.count<KeysListed>(asker) > before; }, 10s));
     return last(asker);
   }
-  KeyChangeEnded last(std::size_t asker) {
-    KeyChangeEnded found;
+  KeysListed last(std::size_t asker) {
+    KeysListed found;
     for (const Notice& notice : cluster_.notices[asker]) {
-      if (const auto* ended = std::get_if<KeyChangeEnded>(&notice)) { found = *ended; }
+      if (const auto* ended = std::get_if<KeysListed>(&notice)) { found = *ended; }
     }
     return found;
-  }
-  std::string primary(std::size_t node) {
-    return std::string(cluster_.ring(node).primary().bytes());
   }
 
   Cluster cluster_;
 };
 
-TEST_F(KeysOfAll, AreRotatedInThreeSteps) {
-  for (const auto& [change, key] : std::vector<std::pair<KeyChange, std::string_view>>{
-           {KeyChange::Install, kNewKey},
-           {KeyChange::Use, kNewKey},
-           {KeyChange::Remove, Cluster::kFirstKey}}) {
-    const KeyChangeEnded ended = ask(change, key);
-    EXPECT_EQ(ended.change, change);
-    EXPECT_EQ(ended.members, 5U);
-    EXPECT_EQ(ended.answered, 5U);
-    EXPECT_EQ(ended.done, 5U);
-    EXPECT_TRUE(ended.failures.empty());
-  }
-  for (std::size_t i = 0; i < cluster_.size(); ++i) {
-    EXPECT_EQ(cluster_.ring(i).keys().size(), 1U);
-    EXPECT_EQ(primary(i), kNewKey);
-  }
-}
-
 TEST_F(KeysOfAll, AreCountedByAList) {
   cluster_.ring(3).add(*gossip::Key::from_bytes(kNewKey)).value();
-  const KeyChangeEnded ended = ask(KeyChange::List, "");
+  const KeysListed ended = ask();
   EXPECT_EQ(ended.done, 5U);
   EXPECT_EQ(ended.keys.at(to_base64(Cluster::kFirstKey)), 5U);
   EXPECT_EQ(ended.keys.at(to_base64(kNewKey)), 1U);
 }
 
-TEST_F(KeysOfAll, AMemberThatRefusesIsNamed) {
-  const KeyChangeEnded ended = ask(KeyChange::Remove, Cluster::kFirstKey, 2);
-  EXPECT_EQ(ended.answered, 5U);
-  EXPECT_EQ(ended.done, 0U);
-  ASSERT_EQ(ended.failures.size(), 5U);
-  EXPECT_EQ(ended.failures[0], "node-3: the key is the primary: use another one first");
-}
-
 TEST_F(KeysOfAll, ASilentMemberIsAwaitedAsLongAsBySerf) {
   cluster_.kill(4);
   const Instant asked = cluster_.now();
-  const KeyChangeEnded ended = ask(KeyChange::Install, kNewKey);
+  const KeysListed ended = ask();
   EXPECT_EQ(cluster_.now() - asked, query_timeout(lan(), 5));
   EXPECT_EQ(query_timeout(lan(), 5), 3200ms);
   EXPECT_EQ(ended.members, 5U);
@@ -302,45 +273,27 @@ TEST_F(KeysOfAll, ASilentMemberIsAwaitedAsLongAsBySerf) {
   EXPECT_EQ(ended.done, 4U);
 }
 
-TEST_F(KeysOfAll, AreChangedByOneQueryAtATime) {
+TEST_F(KeysOfAll, AreListedByOneQueryAtATime) {
   cluster_.kill(4);
-  cluster_.tell(0, KeyChangeWanted{KeyChange::Install, std::string(kNewKey)});
-  cluster_.tell(0, KeyChangeWanted{KeyChange::List, ""});
-  const KeyChangeEnded refused = last(0);
-  EXPECT_EQ(refused.change, KeyChange::List);
-  EXPECT_EQ(refused.members, 0U);
-  EXPECT_EQ(refused.failures, std::vector<std::string>{"another change of keys is under way"});
+  cluster_.tell(0, KeyListWanted{});
+  cluster_.tell(0, KeyListWanted{});
+  EXPECT_EQ(last(0).failures, std::vector<std::string>{"the members are being asked already"});
   cluster_.run_for(5s);
-  EXPECT_EQ(last(0).change, KeyChange::Install);
-  EXPECT_EQ(ask(KeyChange::List, "").change, KeyChange::List);
+  EXPECT_EQ(last(0).answered, 4U);
 }
 
-TEST_F(KeysOfAll, AreNotChangedByAnInvalidRequest) {
-  EXPECT_EQ(ask(KeyChange::Install, "short").failures,
-            std::vector<std::string>{"a key has 16, 24 or 32 bytes, not 5"});
+TEST_F(KeysOfAll, AreNotListedByANodeThatLeaves) {
   cluster_.tell(1, LeaveWanted{});
-  EXPECT_EQ(ask(KeyChange::List, "", 1).failures, std::vector<std::string>{"this node is leaving"});
+  EXPECT_EQ(ask(1).failures, std::vector<std::string>{"this node is leaving"});
 }
 
-TEST_F(KeysOfAll, ANewMemberGetsNoQueryOfAFinishedChange) {
-  Cluster alone(lan());
-  alone.keyed = true;
-  alone.add();
-  alone.tell(0, KeyChangeWanted{KeyChange::Install, std::string(kNewKey)});
-  alone.run_for(5s);
-  ASSERT_EQ(alone.count<KeyChangeEnded>(0), 1U);
-  alone.tell(alone.add(), JoinWanted{{alone.where(0)}});
-  alone.run_for(10s);
-  EXPECT_EQ(alone.ring(1).keys().size(), 1U);
-}
-
-TEST(KeysOfNobody, CannotBeChanged) {
+TEST(KeysOfNobody, CannotBeListed) {
   Cluster cluster(lan());
   cluster.grow(2);
-  cluster.tell(0, KeyChangeWanted{KeyChange::Install, std::string(kNewKey)});
-  const auto& ended = std::get<KeyChangeEnded>(cluster.notices[0].back());
+  cluster.tell(0, KeyListWanted{});
+  const auto& ended = std::get<KeysListed>(cluster.notices[0].back());
   EXPECT_EQ(ended.failures,
-            std::vector<std::string>{"No keyring to modify (encryption not enabled)"});
+            std::vector<std::string>{"Keyring is empty (encryption not enabled)"});
 }
 
 }  // namespace

@@ -66,13 +66,13 @@ bool Queries::may_answer(Instant now) {
   return ++answers_ <= kAnswersMax;
 }
 
-/// Stops sending the query of a change that is over, so that new members do not get it.
+/// Stops sending a query that is over, so that new members do not get it.
 void Queries::drop_ended_query() {
   if (!key_changes_.asks()) { dissemination_.own_words().drop(kQuery); }
 }
 
-void Queries::ask(Instant now, const KeyChangeWanted& wanted, Effects& out) {
-  if (view_.leaving) { return KeyChanges::refuse(wanted, "this node is leaving", out); }
+void Queries::ask(Instant now, Effects& out) {
+  if (view_.leaving) { return KeyChanges::refuse("this node is leaving", out); }
   const std::size_t members = view_.table.present();
   const Duration timeout = query_timeout(view_.config, members);
   gossip::Query query{.time = serf_relay_.clocks().queries,
@@ -80,11 +80,11 @@ void Queries::ask(Instant now, const KeyChangeWanted& wanted, Effects& out) {
                       .from = view_.self().record->endpoint,
                       .from_node = view_.name,
                       .timeout = timeout};
-  const auto payload =
-      key_changes_.begin(wanted, {query.time, query.id, members, now + timeout}, out);
-  if (!payload) { return; }
-  query.name = query_name(wanted.change);
-  query.payload = *payload;
+  if (!key_changes_.begin({query.time, query.id, members, now + timeout}, out)) { return; }
+  std::string payload;
+  gossip::append_key_request("", payload);
+  query.name = gossip::kListKeysQuery;
+  query.payload = payload;
   (void)serf_relay_.take(query);  // so that it is recognised when it comes back
   std::string bytes;
   gossip::append_serf_message(query, bytes);

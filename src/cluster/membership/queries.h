@@ -12,7 +12,7 @@
 
 namespace murmur::membership {
 
-/// Answers the queries of other members, and asks all members to change their keys.
+/// Answers the queries of other members, and asks all members for their keys.
 class Queries {
  public:
   /// All arguments must outlive it. `keyed`: the cluster has a key.
@@ -28,8 +28,8 @@ class Queries {
   void handle(const gossip::QueryResponse& response, Effects& out);
   /// Handles the driver's result of a change.
   void handle(Instant now, const KeysChanged& changed, Effects& out);
-  /// Asks all members to change their keys.
-  void ask(Instant now, const KeyChangeWanted& wanted, Effects& out);
+  /// Asks all members for their keys.
+  void ask(Instant now, Effects& out);
 
   void end_if_due(Instant now, Effects& out);
   /// Returns when end_if_due() has something to do.

@@ -115,6 +115,8 @@ class Cluster {
                                            const membership::NodeMeta& member,
                                            net::HttpTimeouts timeouts = {5s, 5s}) const;
 
+  /// Saves the keys again, which shows whether new ones could be saved.
+  [[nodiscard]] Result<void> save_keys() { return folder_.save_keyring(keys_); }
   /// Replaces all keys by this one, and saves it first.
   [[nodiscard]] Result<void> replace_keys(const gossip::Key& fresh);
   /// Applies a change of keys that was requested through the cluster, and saves it before the

@@ -27,10 +27,7 @@ Error open_to_all() { return Error{say("cluster_open")}; }
 ClusterAdmin::ClusterAdmin(CoreLoop& loop, Cluster& cluster, GossipLink& gossip)
     : loop_(loop),
       cluster_(cluster),
-      gossip_(gossip),
-      key_operations_([this](membership::KeyChangeWanted wanted) {
-        loop_.tell(node::GossipHeard{std::move(wanted)});
-      }) {
+      gossip_(gossip) {
   if (cluster_.keyed()) {
     join_requests_.emplace(loop_.executor(), loop_.name(), [this] { return cluster_.token(); });
   }
@@ -46,7 +43,10 @@ void ClusterAdmin::observe(const membership::Notice& news) {
                    if (changed.what != membership::MemberChanged::What::Joined) { return; }
                    removed_.erase(changed.record->name);
                  },
-                 [&](const membership::KeyChangeEnded& end) { key_operations_.ended(end); },
+                 [&](const membership::KeysListed& end) {
+                   if (!on_listed_) { return; }
+                   std::exchange(on_listed_, nullptr)(key_listing(end, cluster_.keys().primary()));
+                 },
                  [&](const membership::Gone& /*gone*/) { join_requests_.reset(); },
                  [](const auto& /*other*/) {},
              },
@@ -121,17 +121,31 @@ void ClusterAdmin::finish_leaving() {
 void ClusterAdmin::list_keys(std::function<void(Result<http::KeyListing>)> done) {
   if (!gossip_.has_entered()) { return done(still_loading()); }
   if (!cluster_.keyed()) { return done(no_key()); }
-  key_operations_.list(cluster_.keys().primary(), std::move(done));
+  if (on_listed_) { return done(Error{"the members are being asked already; try again soon"}); }
+  on_listed_ = std::move(done);
+  loop_.tell(node::GossipHeard{membership::KeyListWanted{}});
 }
 
 void ClusterAdmin::rotate_key(std::function<void(Result<http::KeyRotation>)> done) {
   if (!gossip_.has_entered()) { return done(still_loading()); }
   if (!cluster_.keyed()) { return done(no_key()); }
-  key_operations_.rotate(crypto::random_key(), cluster_.keys().primary(),
-                         [this, done = std::move(done)](Result<http::KeyRotation> rotation) {
-                           if (rotation) { rotation->away = state().names_away(); }
-                           done(std::move(rotation));
-                         });
+  replace_key("", std::move(done));
+}
+
+void ClusterAdmin::replace_key(const std::string& removed, KeyDelivery::Done done) {
+  if (is_changing_key()) { return done(Error{say("removal_under_way")}); }
+  auto recipients = members_without(removed);
+  if (!recipients) { return done(recipients.error()); }
+  std::vector<std::string> away = state().names_away();
+  std::erase(away, removed);
+  http::NewKey order{removed, to_base64(crypto::random_key().bytes())};
+  auto change_own = [this, order] { return change_key(order); };
+  auto finish = [away = std::move(away), done = std::move(done)](Result<http::KeyRotation> change) {
+    if (change) { change->away = away; }
+    done(std::move(change));
+  };
+  delivery_.emplace(loop_.executor(), std::move(order), *std::move(recipients),
+                    std::move(change_own), std::move(finish));
 }
 
 // --- Admitting and removing devices -------------------------------------------------------------
@@ -152,25 +166,19 @@ void ClusterAdmin::remove_member(std::string name,
                                  std::function<void(Result<http::Removal>)> done) {
   const Result<std::string> meant = member_to_remove(name);
   if (!meant) { return done(meant.error()); }
-  name = *meant;
-  auto recipients = members_without(name);
-  if (!recipients) { return done(recipients.error()); }
-  std::vector<std::string> away = state().names_away();
-  std::erase(away, name);
-  http::NewKey order{std::move(name), to_base64(crypto::random_key().bytes())};
-  auto change_own = [this, order] { return change_key(order); };
-  auto finish = [away = std::move(away), done = std::move(done)](Result<http::Removal> removal) {
-    if (removal) { removal->away = away; }
-    done(std::move(removal));
-  };
-  removal_.emplace(loop_.executor(), std::move(order), *std::move(recipients),
-                   std::move(change_own), std::move(finish));
+  replace_key(*meant, [name = *meant, done = std::move(done)](Result<http::KeyRotation> change) {
+    if (!change) { return done(change.error()); }
+    const http::KeyRotation::Step& last = change->steps.back();
+    if (change->steps.size() == 1) {
+      return done(Error{say("key_not_delivered", last.failures.front())});
+    }
+    done(http::Removal{name, last.done, last.failures, change->away});
+  });
 }
 
 Result<std::string> ClusterAdmin::member_to_remove(const std::string& text) const {
   if (!gossip_.has_entered()) { return still_loading(); }
   if (!cluster_.keyed()) { return open_to_all(); }
-  if (is_removing()) { return Error{say("removal_under_way")}; }
   // One that has left may still have the key on its disk. One that was removed is not in the view.
   // One that was gone before this node started has only its name here.
   if (state().away().contains(text) || state().membership().names().find(text) != nullptr) {
@@ -182,9 +190,9 @@ Result<std::string> ClusterAdmin::member_to_remove(const std::string& text) cons
   return Result<std::string>(boost::system::in_place_value, member->name);
 }
 
-Result<std::vector<MemberRemoval::Recipient>> ClusterAdmin::members_without(
+Result<std::vector<KeyDelivery::Recipient>> ClusterAdmin::members_without(
     const std::string& name) const {
-  std::vector<MemberRemoval::Recipient> recipients;
+  std::vector<KeyDelivery::Recipient> recipients;
   for (const membership::Member& member : state().membership().members()) {
     const std::string& other = member.record->name;
     if (other == name || other == loop_.name() || member.gone()) { continue; }
@@ -202,8 +210,9 @@ Result<void> ClusterAdmin::take_new_key(const http::NewKey& order) {
   if (!cluster_.keyed()) { return open_to_all(); }
   if (order.removed == loop_.name()) { return Error{"this is the member to remove"}; }
   // Two new keys at once would split the cluster.
-  if (is_removing()) { return Error{"it is removing another member"}; }
-  return order.key.empty() ? Result<void>() : change_key(order);
+  if (is_changing_key()) { return Error{"it is changing the key itself"}; }
+  // A member that could not save the new key would be left behind.
+  return order.key.empty() ? cluster_.save_keys() : change_key(order);
 }
 
 Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
@@ -212,6 +221,11 @@ Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
   const auto key = gossip::Key::from_bytes(*bytes);
   if (!key) { return key.error(); }
   if (auto replaced = cluster_.replace_keys(*key); !replaced) { return replaced; }
+  gossip_.distrust_failed();
+  if (order.removed.empty()) {
+    spdlog::info("the cluster has a new key now");
+    return {};
+  }
   spdlog::info("{} was removed from the cluster, which has a new key now",
                printable(order.removed));
   removed_.insert(order.removed);

@@ -56,27 +56,29 @@ class ClusterAdmin final : public http::ClusterService {
   /// Requires that the node has entered.
   [[nodiscard]] const node::ClusterState& state() const { return *loop_.core().cluster(); }
   [[nodiscard]] std::vector<Sentence> troubles(std::size_t members) const;
-  [[nodiscard]] bool is_removing() const { return removal_ && removal_->running(); }
+  [[nodiscard]] bool is_changing_key() const { return delivery_ && delivery_->running(); }
   /// Returns the name of the member that the owner means, or why it cannot be removed now.
   [[nodiscard]] Result<std::string> member_to_remove(const std::string& text) const;
   [[nodiscard]] std::optional<Error> obstacle_to_renaming() const;
   /// Returns the members that need the new key if this one is removed.
-  [[nodiscard]] Result<std::vector<MemberRemoval::Recipient>> members_without(
+  [[nodiscard]] Result<std::vector<KeyDelivery::Recipient>> members_without(
       const std::string& name) const;
-  /// Takes the key with which a member was removed.
+  /// Gives a new key to all members but this one, whose name may be empty.
+  void replace_key(const std::string& removed, KeyDelivery::Done done);
+  /// Takes the new key.
   [[nodiscard]] Result<void> change_key(const http::NewKey& order);
   void finish_leaving();
 
   CoreLoop& loop_;
   Cluster& cluster_;
   GossipLink& gossip_;
-  KeyOperations key_operations_;
   MemberRenaming renaming_{loop_, cluster_};
   std::optional<JoinRequests> join_requests_;  // set in a cluster with a key, until the goodbye
-  std::optional<MemberRemoval> removal_;       // the last one
+  std::optional<KeyDelivery> delivery_;        // the last one
   std::set<std::string> removed_;              // members that have not come back
   std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
   std::function<void()> on_left_;
+  std::function<void(Result<http::KeyListing>)> on_listed_;  // set during list_keys()
 };
 
 /// The administration of a node whose peers are configured: it has no members, and refuses every

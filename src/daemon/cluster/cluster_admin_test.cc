@@ -185,12 +185,37 @@ TEST_F(AdministeredNodes, AMemberThatJoinsIsListedTrustedAndSavedAtOnce) {
   EXPECT_TRUE(cluster("attic").remembers(cluster("desk").endpoint()));
 }
 
-TEST_F(AdministeredNodes, ARotationGivesEveryMemberTheSameNewKey) {
+TEST_F(AdministeredNodes, ARotationChangesNothingIfOnlyGossipReachesAMember) {
   enter_two();
   const std::string before = key("attic");
+  const http::KeyRotation rotation = rotate_key().value();
+  EXPECT_FALSE(rotation.complete);
+  ASSERT_EQ(rotation.steps.size(), 1U);
+  EXPECT_EQ(rotation.steps[0].done, 1U);
+  EXPECT_EQ(key("attic"), before);
+  EXPECT_EQ(key("desk"), before);
+}
+
+TEST_F(AdministeredNodes, ARotationRemovesNobody) {
+  enter_two();
+  const std::string fresh(32, 'k');
+  EXPECT_TRUE(admin("attic").take_new_key({"", to_base64(fresh)}));
+  EXPECT_EQ(key("attic"), fresh);
+  EXPECT_EQ(members(), (std::vector<std::string>{"attic alive", "desk alive"}));
+  EXPECT_TRUE(link("attic").trusts(cluster("desk").fingerprint()));
+}
+
+TEST_F(AdministeredNodes, AFailedMemberIsNotTrustedOnceTheKeyHasChanged) {
+  enter_two();
+  const std::string desk = cluster("desk").fingerprint();
+  EXPECT_TRUE(cluster("desk").replace_keys(*gossip::Key::from_bytes(std::string(32, 'k'))));
+  run_until([&] { return members().back() == "desk dead"; });
+  EXPECT_TRUE(link("attic").trusts(desk));
   EXPECT_TRUE(rotate_key().value().complete);
-  EXPECT_NE(key("attic"), before);
-  EXPECT_EQ(key("desk"), key("attic"));
+  EXPECT_FALSE(link("attic").trusts(desk));
+  EXPECT_TRUE(cluster("desk").replace_keys(cluster("attic").keys().primary()));
+  link("desk").join({cluster("attic").endpoint()});
+  run_until([&] { return link("attic").trusts(desk); });
 }
 
 TEST_F(AdministeredNodes, ARemovedMemberDoesNotGetTheNewKey) {
@@ -251,7 +276,7 @@ TEST_F(AdministeredNodes, ANodeTakesPartInOneRemovalAtATime) {
   bool ended = false;
   admin("attic").remove_member("desk", [&](const auto& /*removal*/) { ended = true; });
   EXPECT_EQ(outcome_of(admin("attic").take_new_key({.removed = "pi"})),
-            "it is removing another member");
+            "it is changing the key itself");
   EXPECT_EQ(outcome_of(remove("desk")), "another member is being removed");
   run_until([&] { return ended; });
 }

@@ -173,12 +173,21 @@ bool GossipLink::trusts(std::string_view fingerprint) const {
     // Includes failed members: the failure may be an error, and a member may send requests while it
     // refutes it.
     if (member.state == membership::NodeState::Left) { return false; }
+    const auto left_out = distrusted_.find(member.record->name);
+    if (left_out != distrusted_.end() && left_out->second == member.changed_at) { return false; }
     const node::PeerInfo* known = loop_.core().cluster()->peer_info(member.record->name);
     return known != nullptr && known->genuine &&
            crypto::fingerprint(known->meta->public_key) == fingerprint;
   };
   const auto& members = membership().members();
   return std::any_of(members.begin(), members.end(), is_it);
+}
+
+void GossipLink::distrust_failed() {
+  distrusted_.clear();
+  for (const membership::Member& member : membership().members()) {
+    if (member.gone()) { distrusted_[member.record->name] = member.changed_at; }
+  }
 }
 
 void GossipLink::join(std::vector<gossip::Endpoint> through) {
@@ -333,7 +342,7 @@ void GossipLink::observe(const membership::Notice& news) {
             spdlog::info("joined through {}", to_string(joined.through));
           },
           [&](const membership::JoinFailed& failed) { note(failed); },
-          [](const membership::KeyChangeEnded& /*end*/) {},  // ClusterAdmin asked for it
+          [](const membership::KeysListed& /*end*/) {},  // ClusterAdmin asked for it
           [&](const membership::Gone& /*gone*/) { note_gone(); },
       },
       news);

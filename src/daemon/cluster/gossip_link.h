@@ -87,6 +87,9 @@ class GossipLink final : public net::GossipSink {
   /// Returns whether the fingerprint belongs to a member with a signed record, which may request
   /// proposals.
   [[nodiscard]] bool trusts(std::string_view fingerprint) const;
+  /// Ends the trust in the members that count as failed now, until gossip hears of them again. They
+  /// have only the old key.
+  void distrust_failed();
   [[nodiscard]] const ClusterTroubles& troubles() const { return troubles_; }
   [[nodiscard]] ClusterTroubles& troubles() { return troubles_; }
 
@@ -140,7 +143,8 @@ class GossipLink final : public net::GossipSink {
   std::uint64_t name_changes_ = 0;           // as of the last attempt to save them
   std::vector<Sentence> audience_troubles_;  // as they were logged
   std::function<void(http::ClusterView&)> adviser_;
-  std::string told_help_;  // the model and the advice of the last log_help()
+  std::string told_help_;                      // the model and the advice of the last log_help()
+  std::map<std::string, Instant> distrusted_;  // since when each had been failed
   bool gone_ = false;
   std::vector<std::function<void()>> on_gone_;
 };

@@ -217,7 +217,7 @@ Result<NewKey> read_new_key(std::string_view json) {
   openai::JsonReader reader(json, {.depth = 2, .values = 8});
   NewKey order;
   kNewKey(order, openai::MemberReader{reader.root()});
-  if (order.removed.empty()) { return Error{"removed must be the name of a member"}; }
+  if (!reader.root()["removed"].is_text()) { return Error{"removed must be a name, or empty"}; }
   return order;
 }
 

@@ -157,11 +157,10 @@ struct KeyListing {
 };
 
 /// The progress of a key change, step by step. It stops after the first step that failed on any
-/// member; then all members still have a key in common.
+/// member.
 struct KeyRotation {
   struct Step {
-    /// "list"; then, if an earlier change left something behind, "return" (to the previous key) and
-    /// "clear" (removes the leftover key); "install", "use", "remove", "check" (a second list).
+    /// "ask", which changes nothing, and then "replace".
     std::string what;
     std::size_t members = 0;
     std::size_t answered = 0;
@@ -177,10 +176,10 @@ struct KeyRotation {
   friend bool operator==(const KeyRotation&, const KeyRotation&) = default;
 };
 
-/// The order of a member to the others to replace the cluster's key, because it removes a member.
-/// It goes over TLS, where the removed member cannot read it.
+/// The order of a member to the others to replace the cluster's key. It goes over TLS, where the
+/// old key does not reveal it.
 struct NewKey {
-  std::string removed;  ///< that member's name
+  std::string removed;  ///< the member that does not get it; empty: all do
   std::string key;  ///< the new key, in base64; empty: only asks whether the order would be obeyed
 };
 

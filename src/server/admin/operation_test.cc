@@ -180,6 +180,9 @@ TEST_F(OperationTest, APeersPortTakesANewKey) {
   EXPECT_EQ(peer.read_response().status, 200U);
   EXPECT_EQ(cluster_.new_key.removed, "pi");
   EXPECT_EQ(cluster_.new_key.key, "AAAA");
+  peer.send(post_to("/murmur/key", R"({"removed":"","key":"BBBB"})"));
+  EXPECT_EQ(peer.read_response().status, 200U);
+  EXPECT_EQ(cluster_.new_key.key, "BBBB");
 }
 
 TEST_F(OperationTest, ASlowOperationTimesOutAndTheConnectionStaysOpen) {
