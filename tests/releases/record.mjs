@@ -215,7 +215,8 @@ test("an owner's catalogue, if it reads one", async (t) => {
   const program = new Program(t, file);
   fs.mkdirSync(dirname(join(program.home, catalogue.path)), { recursive: true });
   program.write(catalogue.path, catalogue.text);
-  const { stdout } = await program.run(['pull'], { env: { HF_ENDPOINT: (await startHub(t)).url } });
+  const hub = await startHub(t);
+  const { stdout } = await program.run(['pull'], { env: { HF_ENDPOINT: hub.url } });
   if (stdout.includes(catalogue.model)) keep(program, catalogue.path, 'catalogue.toml');
 });
 

@@ -186,11 +186,11 @@ async function arrangement(t, release) {
 
 async function ownersCatalogue(t, release) {
   const program = new Program(t, binary);
-  const path = join(program.home, catalogue.path);
-  cpSync(recorded(release, 'catalogue.toml'), path);
+  cpSync(recorded(release, 'catalogue.toml'), join(program.home, catalogue.path));
   const hub = await startHub(t);
-  await program.output(['pull', catalogue.model], { env: { HF_ENDPOINT: hub.url } });
-  assert.deepEqual(readFileSync(join(path, `../models/${catalogue.model}.gguf`)), modelBytes);
+  const pull = ['pull', catalogue.model, '--name', 'mine', '--data', '.'];
+  await program.output(pull, { env: { HF_ENDPOINT: hub.url } });
+  assert.deepEqual(readFileSync(join(program.home, 'models', 'mine.gguf')), modelBytes);
 }
 
 async function savedChat(t, release) {
@@ -313,7 +313,8 @@ async function pageExport(t, release) {
   assert.ok(await page.getByRole('checkbox', { name: 'This device only' }).isChecked());
   await put(page, shed.question);
   await choose(page, { [shed.name]: shed.text }, 'Attach again');
-  await page.locator('.turn').nth(1).locator('.sources').getByText(`${shed.name}, line 3`).waitFor();
+  const sources = page.locator('.turn').nth(1).locator('.sources');
+  await sources.getByText(`${shed.name}, line 3`).waitFor();
 }
 
 for (const release of releases) {
@@ -334,7 +335,7 @@ for (const release of releases) {
   if (has('ruler')) it('a folder of RULER gives its scores without asking again', rulerFolder);
   if (has('speeds.toml')) it('the simulator takes its profile of speeds', speeds);
   if (has('catalogue.toml')) it("a model of the owner's catalogue is pulled", ownersCatalogue);
-  if (has('export.json')) it('an exported chat is imported, and stays private', pageExport, { skip });
+  if (has('export.json')) it('an exported chat opens, and stays private', pageExport, { skip });
   if (has('attachments.json')) {
     it("the page's settings hold, and its files reach a new node", pageAttachments, { skip });
   }
