@@ -237,7 +237,8 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
   const bool lists = request.method == "GET" || request.method == "HEAD";
   Response response;
   if (!is_fit(name, kLibraryNameBytesMax) || !is_fit(file, kLibraryPathBytesMax) ||
-      (!lists && name.empty()) || (request.method == "POST" && file.empty() && folder.empty() && !is_local)) {
+      (!lists && name.empty()) ||
+      (request.method == "POST" && file.empty() && folder.empty() && !is_local)) {
     response = library_error(400, say("library_name_invalid"), "invalid_value");
   } else if (lists) {
     auto list = [owner = request.owner, name](jobs::Database& database) {
@@ -345,7 +346,9 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
   const auto is_local = co_await is_local_library(request.owner, name, connection);
   if (!is_local) { co_return is_local.error(); }
   const bool may_share = !*is_local && query_value(request.query, "local") != "true";
-  if (!*is_local && !may_share) { stop_sharing(request.owner, name, *connection.context().documents); }
+  if (!*is_local && !may_share) {
+    stop_sharing(request.owner, name, *connection.context().documents);
+  }
   DocumentService::File given{request.owner, file, "", std::move(request.body)};
   const auto read = co_await read_for_library(std::move(given), may_share, connection);
   if (!read) { co_return retry_if_busy(error_response(to_api_error(read.error()))); }

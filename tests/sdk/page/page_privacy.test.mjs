@@ -210,7 +210,7 @@ test('the user chooses whether a library is private, and sees it', { skip }, asy
   const folders = {};
   const keep = async (name, isPrivate) => {
     folders[name] ??= folderOf(t, name, textOf(`${name}.txt`));
-    await page.getByRole('checkbox', { name: 'Keep the next folder private' }).setChecked(isPrivate);
+    await page.getByLabel('Keep the next folder private').setChecked(isPrivate);
     await page.locator('.libraries input[type=file]').setInputFiles(folders[name]);
     await row(name)
       .getByText(isPrivate ? 'Private: no other' : 'other devices may read')

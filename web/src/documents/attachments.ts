@@ -30,8 +30,8 @@ export const isUploading = computed(() => attachments.value.some(isPending));
 
 function update({ chat, abort }: Attachment, change: Partial<Attachment>) {
   if (abort.signal.aborted) return;
-  const changed = attachments.of(chat).map((it) => (it.abort === abort ? { ...it, ...change } : it));
-  attachments.set(chat, changed);
+  const changed = (it: Attachment) => (it.abort === abort ? { ...it, ...change } : it);
+  attachments.set(chat, attachments.of(chat).map(changed));
 }
 
 export function detach({ abort }: Attachment) {
