@@ -52,6 +52,7 @@ struct EngineInfo {
   bool has_states = false;        ///< it is the bundled one, with a prompt cache
   bool has_foreign_cache = false;  ///< it keeps prompts where Murmur neither parts nor erases them
   prompt::ModelPlace place = {};
+  bool is_elsewhere = false;  ///< by --engine or --rpc, another machine computes for it
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

@@ -379,6 +379,7 @@ class EngineSupervisor::Impl {
     if (gpu_ && info->gpu_share > 0) { info->gpu = gpu_->name; }
     info->process = child_->pid();
     if (stock_) { info->has_foreign_cache = true; }
+    info->is_elsewhere = !config_.rpc_workers.empty();
     info->chats = model_.pooling == Pooling::None && !model_.is_reranker;
     info->context_is_automatic = config_.context_may_grow;
     const bool is_whole = !stock_ && !config_.is_split();

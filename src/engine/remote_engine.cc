@@ -76,7 +76,9 @@ class RemoteEngine::Impl {
     Found found = co_await discover(client_, config_.options);
     if (!found) { co_return found; }
     const bool is_home = co_await net::is_at_home(config_.url.endpoint);
-    if (!is_home) { found->info.place.is_outside = true; }
+    EngineInfo& info = found->info;
+    info.place.is_outside = info.place.is_outside || !is_home;
+    info.is_elsewhere = info.place.is_outside || !net::keeps_secrets({config_.url.endpoint});
     co_return found;
   }
 

@@ -98,11 +98,12 @@ export async function* ask(
   chat: string,
   question: Question,
   signal: AbortSignal,
+  headers: Record<string, string> = {},
 ): AsyncGenerator<string> {
   const response = await request('/v1/chat/completions', {
     method: 'POST',
     signal,
-    headers: { 'Content-Type': 'application/json', 'Murmur-Chat': chat },
+    headers: { 'Content-Type': 'application/json', 'Murmur-Chat': chat, ...headers },
     body: JSON.stringify({ ...question, stream: true, truncation: 'auto' }),
   });
   for await (const { data } of eventsOf(response)) {

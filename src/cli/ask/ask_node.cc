@@ -78,12 +78,13 @@ Result<Answer, AskFailure> ask_node(AskPlace place, const NodeAddress& node,
 net::HttpClient ask_in_background(AskPlace place, const NodeAddress& node,
                                   const Question& question) {
   net::HttpClient client = client_of(place.context, node, {.silence = kNodeSilenceMax});
-  boost::asio::co_spawn(
-      place.context,
-      client.stream(with_key(chat_request(question), node), [](std::string_view) { return true; }),
-      [](const std::exception_ptr& escaped, const Response&) {
-        if (escaped) { std::rethrow_exception(escaped); }
-      });
+  net::HttpRequest request = with_key(chat_request(question), node);
+  request.headers.emplace_back("Murmur-Unsent", "1");
+  boost::asio::co_spawn(place.context,
+                        client.stream(std::move(request), [](std::string_view) { return true; }),
+                        [](const std::exception_ptr& escaped, const Response&) {
+                          if (escaped) { std::rethrow_exception(escaped); }
+                        });
   return client;
 }
 

@@ -110,8 +110,10 @@ boost::asio::awaitable<void> Erasures::tell(LivingMember member) {
 boost::asio::awaitable<void> Erasures::keep_telling() {
   boost::asio::steady_timer pause(driver_.loop().executor());
   while (!driver_.loop().draining()) {
-    http::OnErased nobody = [](const http::Erased&) {};
-    if (!owed_.empty()) { co_await tell_all({}, std::move(nobody)); }
+    if (!owed_.empty()) {
+      auto telling = tell_all({}, [](const http::Erased&) {});
+      co_await std::move(telling);
+    }
     co_await net::sleep_for(pause, 2s);
   }
 }

@@ -169,6 +169,7 @@ http::NodeService::Status ClientLink::status() const {
   status.context_tokens = engine_.info().context_tokens;
   status.engine_cuts_messages = engine_.info().cuts_messages;
   status.has_foreign_cache = engine_.info().has_foreign_cache;
+  status.engine_is_elsewhere = engine_.info().is_elsewhere;
   status.engine_ready = engine_.ready();
   status.loads_on_demand = engine_.is_set_aside();
   if (models_ != nullptr) { status.models = models_->list(); }

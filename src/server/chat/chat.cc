@@ -484,6 +484,7 @@ std::optional<moa::Plan> plan_for(const std::string& model, openai::ApiFormat ap
 Result<ActiveChat, Response> start_chat(Request request, ChatPlace place) {
   place.client = request.client;
   if (request.is_proposal) { return start_proposal(request, place); }
+  if (request.is_unsent && place.service->status().engine_is_elsewhere) { return Response{}; }
   openai::RequestBody body(request.body);
   const auto asked = body.head();
   if (!asked) { return error_response(asked.error()); }

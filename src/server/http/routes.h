@@ -53,6 +53,7 @@ struct Request {
   /// Idempotency-Key. Empty without that header.
   std::string work_id = {};
   std::string chat = {};  ///< Murmur-Chat: the id by which the client may delete its chat
+  bool is_unsent = false;  ///< has Murmur-Unsent: it reads ahead what its user has not sent yet
   std::string forwarded_for = {};
   prompt::Custody custody = {};  ///< see custody_of()
   bool is_anthropic = false;  ///< has Anthropic-Version

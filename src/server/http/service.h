@@ -112,6 +112,7 @@ class NodeService {
     bool peer_takes_tools = false;
     bool loads_on_demand = false;  ///< the local model may be out of memory until a job needs it
     bool has_foreign_cache = false;  ///< see engine::EngineInfo
+    bool engine_is_elsewhere = false;  ///< likewise
     ModelListPtr models = std::make_shared<const ModelList>();
     [[nodiscard]] bool any_member_sees() const { return sees || peer_sees; }
   };

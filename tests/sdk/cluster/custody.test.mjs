@@ -37,7 +37,7 @@ const chat = (node, content, { headers, ...more } = {}) => {
 async function isCached(node, content, more) {
   const { usage, error } = await chat(node, content, more);
   assert.equal(error, undefined);
-  return usage.prompt_tokens_details.cached_tokens > 600;
+  return usage.prompt_tokens_details?.cached_tokens > 600;
 }
 
 async function asks(node, ...members) {
@@ -183,14 +183,15 @@ test('a split model refuses what a lender must not see, and answers under its na
   const unnamed = await call(head, 'POST', '/v1/completions', { prompt: 'Hi', max_tokens: 1 });
   assert.equal(unnamed.status, 200);
 
-  for (const [trusted, status] of [['desk', 502], ['desk,attic', 200]]) {
+  const askThrough = async (name, trusted) => {
     const flags = ['--model', 'none', '--share-with', trusted];
-    const pi = await gossipNode(t, `pi-${status}`, ['join', head.token], flags);
+    const pi = await gossipNode(t, name, ['join', head.token], flags);
     await asks(pi, 'desk');
-    const reply = await chat(pi, 'Hi');
-    assert.equal(reply.status === 200, status === 200, JSON.stringify(reply));
-    if (status !== 200) assert.match(reply.error.message, /attic, which --share-with excludes/);
-  }
+    return chat(pi, 'Hi');
+  };
+  const { error } = await askThrough('pi', 'desk');
+  assert.match(error.message, /attic, which --share-with excludes/);
+  assert.equal((await askThrough('den', 'desk,attic')).status, 200);
 });
 
 /** Starts an Ollama whose model runs in its cloud. `got` has the bodies of its chats. */
@@ -222,6 +223,9 @@ test('a server outside the home needs consent for texts, and its owner for the e
   let laptop = await gossipNode(t, 'laptop', ['up'], cloud.flags);
   const desk = await gossipNode(t, 'desk', ['join', laptop.token], near);
   const shown = async () => (await run(['peers', '--node', desk.url])).stdout.replace(/\s+/g, ' ');
+  const unsent = { method: 'POST', headers: { 'Murmur-Unsent': '1' } };
+  const body = JSON.stringify({ model: 'local', messages: [{ role: 'user', content: 'Draft' }] });
+  assert.equal((await fetch(`${laptop.url}/v1/chat/completions`, { ...unsent, body })).status, 200);
   const cure = /outside the home\. It gets none .* --allow-outside laptop/;
   await eventually(async () => cure.test(await shown()), 'peers shows it');
   const answer = async (node, more) =>

@@ -16,6 +16,7 @@ import { familyModel } from '../support/families.mjs';
 import { Hub } from '../support/hub.mjs';
 import { bigModel, headFlags, standing } from '../support/lending.mjs';
 import { eventually, memberNode, run, scratch, script } from '../support/murmur.mjs';
+import { attach } from '../support/page_files.mjs';
 import { pdfOf } from '../support/pdf.mjs';
 
 const post = async (node, path, body) => {
@@ -51,6 +52,7 @@ const chat = (node, ...parts) => post(node, '/v1/chat/completions', bodyOf(...pa
 const file = (filename, bytes) => ({ filename, file_data: Buffer.from(bytes).toString('base64') });
 
 // --- The features. send() carries a secret, and returns the reply, which has `sign` in the control.
+// Only a feature that cannot do without pi has a `refusal`.
 
 const scripted = (name, answer) => (t) => [
   ...['--script', script(t, name, [{ answer }], { aggregates: false })],
@@ -88,17 +90,24 @@ const features = {
     desk: (t) => ['--model', llama(t), ...always],
     pi: (t) => ['--model', llama(t), ...always, '--guesser', llama(t), '--gpu', 'off'],
     sign: /guessed_by/,
+    encode: (_, secret) => new RegExp([...secret].join('[^]{5}')), // each after its token and length
     send: ({ desk }, secret, way) => chat(desk, `Tell of ${secret}.`, way, letters),
   },
   'reading together': {
     desk: (t) => ['--model', llama(t), ...always, '--guesser', 'off'],
     pi: (t) => ['--model', llama(t), ...engine, '--ctx', '4096', '--guesser', 'off'],
     sign: /read_with/,
+    // A partner gets tokens of 32 bits. This model has one for each letter.
+    async encode({ desk }, secret) {
+      const { tokens } = await post(desk, '/tokenize', { content: secret });
+      return Buffer.from(Int32Array.from(tokens.slice(-secret.length)).buffer);
+    },
     send: ({ desk }, secret, way) => chat(desk, `${secret} ${story(1, 900)}`, way, letters),
   },
   splits: {
     desk: (t) => [...headFlags((t.model ??= bigModel(t))), '--log-level', 'debug'],
     pi: () => ['--model', 'none', '--lend', '130M', '--threads', '1'],
+    refusal: /could read it: pi|more must be lent/,
     send: ({ desk }, secret, way) =>
       chat(desk, `${secret} ${story(1, 100)}`, way, { max_tokens: 2 }),
   },
@@ -109,7 +118,7 @@ const features = {
     async send({ desk, pi }, secret, way) {
       const text = `${secret} ${story(1, 900)}`;
       await chat(desk, text, way, { ...letters, max_tokens: 1 });
-      const own = { model: 'murmur:moa', max_tokens: 1, murmur: { fan_out: 1 } };
+      const own = { n: 2, max_tokens: 1 }; // no other member writes several answers
       const before = pi.log.length;
       await chat(pi, text, {}, own);
       return { hasArrived: /states: fetched/.test(pi.log.slice(before).join('')) };
@@ -123,7 +132,9 @@ const features = {
   scans: {
     desk: scripted('large-30b', '42'),
     pi: () => ['--model', 'none'],
+    deskEnvironment: ['PATH=/nowhere'], // so it has no Tesseract
     sign: /pages for each device: pi/,
+    refusal: /is a picture or a scan/,
     send: ({ desk }, secret, way) =>
       chat(desk, 'What is the code?', way, { files: [file('a.png', scanOf(secret))] }),
   },
@@ -165,12 +176,9 @@ const features = {
     lacks: 'a private library',
     async send({ desk }, secret, way, t) {
       const page = await open(t, desk);
-      const buffer = Buffer.from(`The code is ${secret}.`);
-      const chooser = page.locator('.line input[type=file]').first();
-      await chooser.setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer });
-      const box = page.getByLabel('This device only');
-      if (way.model) await box.check();
-      await page.locator('.chip.ready').waitFor();
+      await attach(page, { 'a.txt': `The code is ${secret}.` });
+      await new Promise((resolve) => setTimeout(resolve, 500)); // it would read the file ahead
+      if (way.model) await page.getByRole('checkbox', { name: 'This device only' }).check();
       await put(page, 'What is the code?');
       await page.getByText(/^4[12]/).first().waitFor();
       return {};
@@ -184,20 +192,23 @@ const features = {
 async function household(t, feature, way, tap) {
   const place = ['--gossip', '127.0.0.1:0', '--peer-port', '0', '--port', '0'];
   const flags = (name) => [...place, ...feature[name](t), ...(way[name] ?? [])];
-  const desk = await memberNode(t, 'desk', ['up'], flags('desk'));
+  const desk = await memberNode(t, 'desk', ['up'], flags('desk'), {
+    under: ['env', ...(feature.deskEnvironment ?? [])],
+  });
   const [data, received] = [scratch(t), join(scratch(t), 'received')];
   await feature.preparePi?.(t, data);
   writeFileSync(received, '');
   const under = ['env', `LD_PRELOAD=${tap}`, `TLS_TAP=${received}`];
   const pi = await memberNode(t, 'pi', ['join', desk.token], flags('pi'), { data, under });
-  const isKnown = (it, node) =>
-    it.trusted && (flags(it.name).includes('none') || feature === features.splits || it.model) &&
-    (!flags(it.name).includes(t.model) || feature === features.splits || it.weights_hash) && node;
+  const isSplit = feature === features.splits;
+  const isKnown = ({ name, trusted, model, weights_hash: hash }) =>
+    trusted &&
+    (isSplit || feature[name](t).includes('none') || (t.model === undefined ? model : hash));
   for (const node of [desk, pi]) {
-    const known = async () => (await membersOf(node)).filter((it) => isKnown(it, node));
+    const known = async () => (await membersOf(node)).filter(isKnown);
     await eventually(async () => (await known()).length === 2, 'they know each other');
   }
-  if (feature === features.splits && way.request) await standing(desk);
+  if (isSplit && way.request) await standing(desk);
   const diary = folderOf(t, 'diary', { 'day.txt': 'It rained.' });
   assert.equal((await run(['library', 'add', diary, '--plan=local', '--node', desk.url])).code, 0);
   return { desk, pi, received };
@@ -211,9 +222,10 @@ const isOnDisk = (node, secret) =>
   filesIn(node.data).some((path) => statSync(path).size < 5e6 && readFileSync(path).includes(secret));
 
 /** Text also travels as pictures and as a model's numbers, which are far larger than any order. */
-function carries(bytes, secret) {
-  const inGuesses = new RegExp([...secret].join('[^]{5}'));
-  return bytes.includes(secret) || inGuesses.test(bytes.toString('latin1')) || bytes.length > 20_000;
+function carries(bytes, secret, encoded = secret) {
+  const hasIt =
+    encoded instanceof RegExp ? encoded.test(bytes.toString('latin1')) : bytes.includes(encoded);
+  return hasIt || bytes.includes(secret) || bytes.length > 20_000;
 }
 
 for (const [name, feature] of Object.entries(features)) {
@@ -232,10 +244,10 @@ for (const [name, feature] of Object.entries(features)) {
         await new Promise((resolve) => setTimeout(resolve, 500)); // for work after the answer
         const bytes = readFileSync(nodes.received).subarray(before);
         const told = JSON.stringify(reply);
-        assert.equal(reply.hasArrived ?? carries(bytes, secret), index === 0, told);
+        const encoded = await feature.encode?.(nodes, secret);
+        assert.equal(reply.hasArrived ?? carries(bytes, secret, encoded), index === 0, told);
         if (index === 0) assert.match(told, feature.sign ?? /./);
-        // Only a split model may fail to answer, and it names the device that it would need.
-        if (reply.error) assert.match(told, name === 'splits' ? /\bpi\b/ : /^$/);
+        if (reply.error) assert.match(told, feature.refusal ?? /^$/);
         for (const node of [nodes.desk, nodes.pi]) assert.ok(!node.log.join('').includes(secret));
         assert.equal(isOnDisk(nodes.pi, secret), false);
         assert.equal(isOnDisk(nodes.desk, secret), feature.isStored ?? false);

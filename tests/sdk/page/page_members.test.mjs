@@ -92,10 +92,10 @@ test('a card says whom to upgrade, and who is outside the home', { skip }, async
     desk(),
     member('old', { upgrade: 'it' }),
     member('new', { upgrade: 'this' }),
-    member('cloud', { outside: true, gets_prompts: false }),
+    member('cloud', { outside: true, prompts_withheld: true }),
   ]);
   const alone = await page.locator('.promise').textContent();
-  report(node, [desk(), member('cloud', { outside: true, gets_prompts: true })]);
+  report(node, [desk(), member('cloud', { outside: true, prompts_withheld: false })]);
   await eventually(
     async () => (await page.locator('.promise').textContent()) !== alone,
     'cloud may answer',
@@ -108,7 +108,7 @@ test('a card says whom to upgrade, and who is outside the home', { skip }, async
   assert.deepEqual(await limits('cloud'), [outside]);
   assert.match(`${await limits('old')}`, /older Murmur.* Upgrade old; it needs no new pairing\.$/);
   assert.match(`${await limits('new')}`, /newer Murmur.* Upgrade desk; it needs no new pairing\.$/);
-  report(node, [desk(), member('cloud', { outside: true, gets_prompts: false })]);
+  report(node, [desk(), member('cloud', { outside: true, prompts_withheld: true })]);
   await page.getByText('murmur up --allow-outside cloud-0381').waitFor();
   assert.match((await limits('cloud'))[1], /^It gets no text from desk until the owner of desk/);
   assert.match(alone, /desk/);

@@ -59,7 +59,7 @@ function useReadingAhead() {
     if (!question) return undefined;
     const abort = new AbortController();
     const read = async () => {
-      for await (const _ of ask(chat, question, abort.signal));
+      for await (const _ of ask(chat, question, abort.signal, { 'Murmur-Unsent': '1' }));
     };
     // The real question reports any error.
     const timer = setTimeout(() => read().catch(() => undefined), settleTime);

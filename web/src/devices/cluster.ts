@@ -28,7 +28,6 @@ interface Member {
   prompts_withheld?: boolean;
   upgrade?: 'it' | 'this';
   outside?: boolean;
-  gets_prompts?: boolean;
   answers?: number;
   stands_on?: Holding[];
   missing_bytes?: number;
@@ -108,10 +107,10 @@ function fromMember(reported: Member): Device {
     exam: member.exam ?? '',
     isOutvoted: member.outvoted ?? false,
     doesOwnWorkOnly: member.own_work_only ?? false,
-    getsNoPrompts: member.prompts_withheld ?? false,
+    getsNoPrompts: member.prompts_withheld === true && !member.upgrade && !member.outside,
     upgrade: member.upgrade,
     isOutside: member.outside ?? false,
-    needsConsent: !member.self && member.outside === true && member.gets_prompts === false,
+    needsConsent: member.outside === true && member.prompts_withheld === true,
     adds: member.adds_coded,
     couldAdd: member.could_add_coded,
     copyFrom: member.copy_from,
