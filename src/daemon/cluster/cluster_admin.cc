@@ -224,6 +224,7 @@ Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
   gossip_.distrust_failed();
   if (order.removed.empty()) {
     spdlog::info("the cluster has a new key now");
+    cluster_.remember(state().membership());  // the change has cleared their addresses
     return {};
   }
   spdlog::info("{} was removed from the cluster, which has a new key now",

@@ -108,7 +108,7 @@ test('whose disk becomes full goes on, and keeps all when there is room', { skip
   assert.notEqual(code, 0, stdout);
   assert.match(stdout, /3 of 4 members\n +a: cannot write/);
   await assertAllPropose(nodes);
-  assert.equal(told('cannot write'), 1);
+  assert.equal(told('warning a: cannot write'), 1);
 
   makeRoom(disk);
   await eventually(() => incarnation() > before, 'a saves its incarnation', slow);
