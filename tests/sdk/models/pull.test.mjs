@@ -339,8 +339,9 @@ test('a pull goes through the proxy that the environment names', async (t) => {
   assertPulled(await secure.pull('acme/small-GGUF'), secure.folder, 'small-Q4_K_M');
   assert.deepEqual(
     proxy.asked.map(({ method, url }) => `${method} https://${url}`),
-    [`CONNECT ${secure.hub.url}`, `CONNECT ${secure.hub.cdnUrl}`],
+    [secure.hub.url, secure.hub.cdnUrl, secure.hub.url].map((it) => `CONNECT ${it}`),
   );
+  assert.equal(secure.hub.requests.at(-1).headers.authorization, undefined, 'is it public?');
   assert.equal(secure.hub.requests[0].headers.authorization, 'Bearer hf_secret');
   for (const { headers } of proxy.asked) assert.equal(headers.authorization, undefined);
 });
