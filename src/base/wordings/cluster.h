@@ -60,7 +60,8 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     // Pulling and loading models
     {"copy_no_member", "{node} is not reachable from a running node of this data folder"},
     {"copy_not_shared", "{node} does not hand out {model}; there, the file must be in the models "
-                        "folder, not linked, and Murmur must be up to date and work for others"},
+                        "folder and not linked, gated, private or withheld, and Murmur must work "
+                        "for others; murmur pull gets a model from its source"},
     {"copy_broke_off", "{node} did not send all of {model}; try again, and it continues"},
     {"still_pulling", "{model} is still being pulled"},
     {"pulled_elsewhere", "another murmur process is pulling or removing {model}; wait until it "
