@@ -2,9 +2,11 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/mime.h"
 #include "base/numbers.h"
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
@@ -88,8 +90,11 @@ bool must_be_pulled(const daemon::NodeConfig& config) {
   return file && file->empty();
 }
 
-/// Warns of what this start lacks, compared with the last one.
-void tell_of_losses(const std::string& command, const daemon::NodeConfig& config) {
+/// Says what this start keeps of the last one, and warns of what it lacks.
+void tell_of_last_start(const std::string& command, const daemon::NodeConfig& config) {
+  for (std::string_view lines = config.kept_lines; !lines.empty();) {
+    (void)report(command, std::string(take_before(lines, "\n")), kDone);
+  }
   if (!config.missing_model.empty()) {
     (void)report(command, daemon::missing_model_text(config.missing_model), kDone);
   }
@@ -118,7 +123,7 @@ daemon::FirstPull put_off_pull(const std::string& command, daemon::NodeConfig& c
 int run_in_place(const std::string& command, daemon::NodeConfig config,
                  daemon::PageStart* page = nullptr) {
   daemon::FirstPull first_pull;
-  tell_of_losses(command, config);
+  tell_of_last_start(command, config);
   const bool is_default = config.offers_arrangement;
   config.offers_arrangement = is_default && platform::is_in_foreground();
   if (config.offers_arrangement || (must_be_pulled(config) && config.cluster.enabled)) {

@@ -75,6 +75,14 @@ std::optional<daemon::LastStart> recall_last_start(const daemon::NodeConfig& con
   return daemon::last_start_in(*folder);
 }
 
+/// Returns none for a node without a cluster, which has no data folder of its own.
+daemon::KeptLimits last_limits(const daemon::NodeConfig& config, const ClusterFlags& flags) {
+  const bool serves = config.cluster.start == daemon::ClusterConfig::Start::Serve;
+  const Result<std::string> folder = data_folder_or_default(config.cluster.data_folder);
+  if (!folder || (serves && flags.gossip.empty())) { return {}; }
+  return daemon::last_start_in(*folder).limits;
+}
+
 /// Returns whether the flags have `--model auto`, and no model has that name.
 bool wants_any_model(const daemon::NodeConfig& config) {
   if (config.model_path != "auto") { return false; }
@@ -123,8 +131,7 @@ daemon::NodeConfig defaults_after(const daemon::LastStart& last, const daemon::N
     const bool is_deleted =
         !daemon::is_missing(std::filesystem::path(last.model).parent_path().string());
     if (!is_auto && !(it.leaves_choice && is_deleted)) { it.missing_model = it.model_path; }
-    it.model_path =
-        first_model(*folder, true, flags.withheld.empty() ? last.withheld : flags.withheld);
+    it.model_path = first_model(*folder, true, flags.withheld);
   }
   if (names_source(it)) { return it; }
   it.model_path = first_model(*folder, is_auto || page_asks || flags.lend_bytes.value_or(0) > 0);
@@ -171,7 +178,7 @@ Result<void> check_engine(const daemon::NodeConfig& config) {
   return {};
 }
 
-Result<void> check_source(const daemon::NodeConfig& config) {
+Result<void> check_source(const daemon::NodeConfig& config, bool is_memory_given) {
   const int sources = static_cast<int>(!config.model_path.empty()) +
                       static_cast<int>(!config.script_path.empty()) +
                       static_cast<int>(!config.engine_url.empty());
@@ -183,7 +190,7 @@ Result<void> check_source(const daemon::NodeConfig& config) {
   if (config.model_path.empty() && !config.engine_arguments.empty()) {
     return Error{"arguments after -- go to llama.cpp's server and need --model"};
   }
-  if (config.model_path.empty() && config.memory_bytes) {
+  if (config.model_path.empty() && config.memory_bytes && is_memory_given) {
     return Error{"--memory limits the node's own model and needs --model"};
   }
   if (config.model_path.empty() && !config.rpc_workers.empty()) {
@@ -208,13 +215,12 @@ Result<void> check_company(const daemon::NodeConfig& config) {
   return {};
 }
 
-/// Accepts a size, or "auto", which clears a remembered one.
-FlagValue memory_into(std::optional<std::uint64_t>& into) {
-  return {[&into](const std::string& text) {
-            into.reset();
-            return text == "auto" ? Result<void>() : size_into(into).set(text);
-          },
-          ""};
+/// Also accepts "auto", which leaves the default and so lifts a remembered limit.
+FlagValue or_auto(FlagValue value) {
+  value.set = [set = std::move(value.set)](const std::string& text) {
+    return text == "auto" ? Result<void>() : set(text);
+  };
+  return value;
 }
 
 FlagValue name_into(std::string& into) {
@@ -263,9 +269,9 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
   options.add({"--script", "FILE", "JSON file with prepared answers instead of a model, for tests"},
               text_into(config.script_path));
   options.add({"--reranker", "FILE|NAME",
-               "Model that orders the passages of documents, or none; default: the one that was "
-               "pulled last (murmur pull reranker)"},
-              text_into(config.reranker));
+               "Model that orders the passages of documents, or none; auto (default): the one "
+               "that was pulled last (murmur pull reranker)"},
+              or_auto(text_into(config.reranker)));
   options.add({"--guesser", "FILE|NAME",
                "Small model that guesses ahead, so that the model writes faster; auto (default): "
                "its small relative, if that is here and fits; off: no guesses from anywhere"},
@@ -291,19 +297,19 @@ void add_engine_flags(Options& options, daemon::NodeConfig& config) {
               choice_into(config.gpu, {"auto", "on", "off"}));
   options.add({"--gpu-memory", "SIZE",
                "The most memory that models may take on the GPU; auto (default): nearly all"},
-              memory_into(config.gpu_memory_bytes));
+              or_auto(size_into(config.gpu_memory_bytes)));
   options.add({"--memory", "SIZE",
                "The most memory that this node's model may take here, such as 6G; a larger model "
                "is split over members that lend theirs; auto (default): what is free"},
-              memory_into(config.memory_bytes));
+              or_auto(size_into(config.memory_bytes)));
   options.add({"--lend", "SIZE",
                "Let members use this much of the memory for a model that is too big for them, "
                "such as 4G; 0: none; default: as at the last start, and none at the first"},
               size_into(config.lend_bytes));
   options.add({"--prompt-cache-mb", "MIB",
                "Memory for chats that the model has read, so that it reads only what is new; 0: "
-               "no cache, also on the disk; default: a third of what the model leaves free"},
-              integer_into(config.prompt_cache_mib, 0, 1U << 20U));
+               "no cache, also on the disk; auto (default): a third of what the model leaves free"},
+              or_auto(integer_into(config.prompt_cache_mib, 0, 1U << 20U)));
   options.add(
       {"--prompt-disk-mb", "MIB", "Disk space for the chats that leave that memory; 0: none"},
       integer_into(config.prompt_disk_mib, 0, 1U << 30U));
@@ -386,20 +392,27 @@ void add_plan_flags(Options& options, daemon::NodeConfig& config, PlanWords& wor
       seconds_into(config.plan.layer_deadline));
 }
 
-void add_limit_flags(Options& options, daemon::NodeConfig& config) {
+/// Switches that are only the opposite of a setting, or that change one for good.
+struct Switches {
+  bool keeps_store = false;
+  bool keeps_chats = false;
+  bool keeps_no_chats = false;
+};
+
+void add_limit_flags(Options& options, daemon::NodeConfig& config, Switches& switches) {
   constexpr std::size_t kMebibyte = 1U << 20U;
   const queueing::QueueLimits usual;
   const auto queue_limit = [](std::optional<std::size_t>& into, std::size_t unit,
                               std::uint64_t largest, std::size_t of_each_client) {
     const auto store = [&into, unit](std::uint64_t number) { into = number * unit; };
-    return integer_flag(store, 1, largest, std::to_string(of_each_client / unit));
+    return or_auto(integer_flag(store, 1, largest, std::to_string(of_each_client / unit)));
   };
   options.add({"--queue-jobs", "N",
-               "Maximum number of generations in the queue, waiting and running; if not set, "
+               "Maximum number of generations in the queue, waiting and running; with auto, "
                "the default is for each client"},
               queue_limit(config.queue_jobs, 1, 1'000'000, usual.jobs));
   options.add({"--queue-mb", "MIB",
-               "Maximum total size of the prompts in the queue; if not set, likewise"},
+               "Maximum total size of the prompts in the queue; with auto, likewise"},
               queue_limit(config.queue_bytes, kMebibyte, kMebibyte, usual.bytes));
   options.add({"--max-body-mb", "MIB", "Maximum size of a request body"},
               mebibytes_into(config.body_bytes_max, 1, 1024));
@@ -407,6 +420,13 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
               mebibytes_into(config.store_bytes, 1, 1U << 30U));
   options.add_switch("--temporary-store", config.temporary_store,
                      "Keep files, batches and background responses only until the node ends");
+  options.add_switch("--no-temporary-store", switches.keeps_store, "Keep them over restarts again");
+  options.add_switch("--keep-chats", switches.keeps_chats,
+                     "From now on, keep what the model has read over restarts, for 30 days, in "
+                     "files that only you can read. A deleted chat stays there until then, or "
+                     "until murmur forget");
+  options.add_switch("--no-keep-chats", switches.keeps_no_chats,
+                     "Switch that off, and delete those files");
   options.add(
       {"--drain-time", "SECONDS", "Time that accepted requests get to finish after SIGTERM"},
       seconds_into(config.drain_max));
@@ -414,6 +434,7 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config) {
               seconds_into(config.idle_max));
   options.add_switch("--no-exam", config.no_exam,
                      "Do not test models in idle time, and let no other node test this one's");
+  options.add_switch("--exam", config.asks_for_exam, "Take part in those tests");
   options.add({"--seed", "N", "Seed for all random choices; default: from the system"},
               integer_into(config.seed, 0, std::numeric_limits<std::uint64_t>::max()));
   options.add({"--log-level", "LEVEL", "trace, debug, info, warn, error or off"},
@@ -426,6 +447,7 @@ struct Typed {
   PlanWords plan;
   ClusterFlags cluster;
   TokenSource token;
+  Switches switches;
   bool has_run_before = false;
 };
 
@@ -468,26 +490,20 @@ Result<daemon::NodeConfig, Stop> parse_node(
   add_engine_flags(options, config);
   add_plan_flags(options, config, typed.plan);
   add_user_flags(options, config);
-  add_limit_flags(options, config);
+  add_limit_flags(options, config, typed.switches);
   if (start == daemon::ClusterConfig::Start::Up) {
     options.add_switch("--existing-data", typed.has_run_before,
                        "End with status 1 if no node has used the data folder, as when its disk "
                        "is not mounted yet");
   }
-
-  bool keeps_chats = false;
-  bool keeps_none = false;
-  options.add_switch("--keep-chats", keeps_chats,
-                     "From now on, keep what the model has read over restarts, for 30 days, in "
-                     "files that only you can read. A deleted chat stays there until then, or "
-                     "until murmur forget");
-  options.add_switch("--no-keep-chats", keeps_none, "Switch that off, and delete those files");
-
   options.show_first({"--model", "--name", "--port", "--data", "--lend"});
 
   const Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
+  const bool is_memory_given = config.memory_bytes.has_value();
   const auto last = recall_last_start(config);
+  Result<void> good = keep_limits(options, last_limits(config, typed.cluster), config);
+  if (!good) { return options.wrong_usage(good.error().message); }
   if (last && !defaults && (wants_any_model(config) || keeps_model(config, *last))) {
     // Parses again, so that flags override the settings of the last model.
     return parse_node(help, start, line, own_addresses,
@@ -501,15 +517,16 @@ Result<daemon::NodeConfig, Stop> parse_node(
         options.wrong_usage("there is no " + late + " now; mount its disk, or name another").text};
   }
   config.language = user_language();
-  if (keeps_chats || keeps_none) { config.keeps_chats = !keeps_none; }
+  if (typed.switches.keeps_chats) { config.keeps_chats = true; }
+  if (typed.switches.keeps_no_chats) { config.keeps_chats = false; }
   if (last && !typed.port) { typed.port = last->api_port; }
   config.port = typed.port.value_or(config.port);
   // Valid: it is one of the choices.
   config.plan.strategy = *moa::strategy_from(typed.plan.strategy);
   config.plan.choice = *moa::peer_choice_from(typed.plan.choice);
   config.plan.aggregator = *moa::aggregator_from(typed.plan.aggregator);
-  Result<void> good = take_words(*arguments, typed, config);
-  if (good) { good = check_source(config); }
+  good = take_words(*arguments, typed, config);
+  if (good) { good = check_source(config, is_memory_given); }
   if (good) { good = check_peers(config); }
   if (good) { good = locate_model(config); }
   if (good) { good = locate_program(config); }
@@ -542,8 +559,9 @@ Result<daemon::NodeConfig, Stop> parse_up(const CommandLine& line,
       "Starts this device's node in its cluster, with its last name and model unless you give\n"
       "others. If the device belongs to no cluster yet, makes a new one and prints the command\n"
       "with which other devices join it, including the join token (later: murmur keys token).\n"
-      "Without --model or --engine, the last --ctx, --slots, --threads, --gpu, --memory and\n"
-      "--engine-program apply too. Otherwise it works like murmur serve.",
+      "It keeps the limits that you have set, such as --memory or --no-exam, and lists them.\n"
+      "Without --model or --engine, the last --ctx, --slots and --engine-program apply too.\n"
+      "Otherwise it works like murmur serve.",
       "[FLAGS] [-- FLAGS OF LLAMA.CPP'S SERVER]", kUpExample};
   return parse_node(help, daemon::ClusterConfig::Start::Up, line, own_addresses);
 }

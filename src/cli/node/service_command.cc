@@ -9,6 +9,7 @@
 #include "base/key_spelling.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
+#include "cli/node/owner_options.h"
 #include "cli/options/flat_toml.h"
 #include "cli/options/options.h"
 #include "cli/terminal/output.h"
@@ -16,7 +17,6 @@
 #include "daemon/settings/data_folder.h"
 #include "platform/desktop.h"
 #include "platform/process.h"
-#include "platform/text_files.h"
 
 namespace murmur::cli {
 namespace {
@@ -25,11 +25,7 @@ namespace {
 /// settings have. Adds a line about that access to `told`.
 Result<std::vector<std::string>> access_flags(const daemon::LastStart& last,
                                               const std::string& settings, std::string& told) {
-  Result<std::vector<Setting>> given = std::vector<Setting>();
-  if (!settings.empty()) {
-    const Result<std::string> text = read_text_file(settings, 1U << 20U);
-    given = text ? parse_flat_toml(*text) : text.error();
-  }
+  const Result<std::vector<Setting>> given = read_settings(settings);
   if (!given) { return Error{"--settings " + settings + ": " + given.error().message}; }
   const auto is_given = [&](const char* key) {
     return std::ranges::any_of(*given, [&](const Setting& it) { return is_same_key(it.key, key); });
@@ -120,9 +116,9 @@ int service_command(const CommandLine& line) {
   Options options(
       {"service",
        "Makes this device's node start by itself, as murmur up does, with the model, name,\n"
-       "address, keys and certificate of its last start. On Linux it starts with the machine; on\n"
-       "macOS and Windows, when you log in. It needs no administrator. uninstall keeps the\n"
-       "cluster, the models and all other data.",
+       "limits, address, keys and certificate of its last start. On Linux it starts with the\n"
+       "machine; on macOS and Windows, when you log in. It needs no administrator. uninstall\n"
+       "keeps the cluster, the models and all other data.",
        "install|uninstall [FLAGS]", "murmur service install\nmurmur service uninstall"});
   std::string data_folder;
   std::string settings;

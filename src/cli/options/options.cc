@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <boost/algorithm/string/join.hpp>
 #include <boost/algorithm/string/replace.hpp>
 #include <boost/algorithm/string/split.hpp>
 #include <cctype>
@@ -272,7 +273,29 @@ class Options::Impl {
     if (const std::string unknown = unknown_flag(); !unknown.empty()) { return stop(unknown); }
     arguments_.words = app_.remaining();
     note_environment(given);
+    line_.assign(line.begin(), std::ranges::find(line, "--"));
     return std::move(arguments_);
+  }
+
+  [[nodiscard]] Given given(const std::string& flag) const {
+    using enum Given::From;
+    const CLI::Option* const option = app_.get_option(flag);
+    const bool is_switch = option->get_items_expected_max() == 0;
+    const bool is_set = option->count() > 0;
+    const bool is_in_file = places_.contains(option);
+    if (!is_set && !(is_switch && is_in_file)) { return {}; }
+    const Given::From from = is_in_file ? File : is_given(*option, line_) ? Line : Environment;
+    if (is_switch) { return {from, is_set && option->as<bool>() ? "true" : "false"}; }
+    return {from, boost::join(option->reduced_results(), ",")};
+  }
+
+  Result<void> set(const std::string& flag, const std::string& value) {
+    CLI::Option* const option = app_.get_option(flag);
+    try {
+      option->clear();
+      option->add_result(value)->run_callback();
+    } catch (const CLI::ParseError& error) { return Error{error.what()}; }
+    return {};
   }
 
   [[nodiscard]] Stop wrong_usage(const std::string& message) const {
@@ -376,6 +399,7 @@ class Options::Impl {
   CommandHelp help_;
   CLI::App app_;
   Arguments arguments_;
+  std::vector<std::string> line_;                     // up to "--"
   std::vector<FileFlag> file_flags_;                  // later ones have priority
   std::string file_;                                  // the last one that was read
   std::map<const CLI::Option*, std::string> places_;  // of the flags that a file sets
@@ -411,6 +435,12 @@ std::optional<Stop> Options::parse_flags(const std::vector<std::string>& argumen
   if (!parsed) { return parsed.error(); }
   if (parsed->words.empty()) { return std::nullopt; }
   return wrong_usage("unexpected argument \"" + parsed->words.front() + "\"");
+}
+
+Given Options::given(const std::string& flag) const { return impl_->given(flag); }
+
+Result<void> Options::set(const std::string& flag, const std::string& value) {
+  return impl_->set(flag, value);
 }
 
 Stop Options::wrong_usage(const std::string& message) const { return impl_->wrong_usage(message); }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,6 +33,13 @@ struct Arguments {
   std::vector<std::string> after_dashes;  ///< everything after "--", unchanged
   /// The values that only the environment sets, as flags.
   std::vector<std::string> from_environment;
+};
+
+/// The value that a flag has got, and from where.
+struct Given {
+  enum class From : std::uint8_t { Nowhere, File, Environment, Line };  ///< by rising priority
+  From from = From::Nowhere;
+  std::string value;  ///< "true" or "false" for a switch; a list has commas
 };
 
 /// The reason why a command does not run.
@@ -71,6 +79,10 @@ class Options {
   [[nodiscard]] Result<Arguments, Stop> parse(const std::vector<std::string>& arguments);
   /// Does the same for a command that takes no words. Returns nothing if the command may run.
   [[nodiscard]] std::optional<Stop> parse_flags(const std::vector<std::string>& arguments);
+  /// Requires that parse() has succeeded, and that `flag` is a known long name, such as "--ctx".
+  [[nodiscard]] Given given(const std::string& flag) const;
+  /// Requires the same. Sets a flag that was not given, or replaces the value of a switch.
+  [[nodiscard]] Result<void> set(const std::string& flag, const std::string& value);
   /// Returns an error for checks of several flags: "murmur serve: " and the message, with exit code
   /// 2. The message must begin with the flag that is wrong.
   [[nodiscard]] Stop wrong_usage(const std::string& message) const;

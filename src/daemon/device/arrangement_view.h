@@ -26,7 +26,7 @@ struct HousemateReport {
   bool is_measuring = false;
   Progress progress = {};
   std::string order = {};  ///< as JSON
-  std::string flags = {};  ///< its owner's limits, which a start with --model must repeat
+  std::string flags = {};  ///< its model's settings, which a start with --model must repeat
   bool is_asleep = false;  ///< as the asking node sees it
 };
 

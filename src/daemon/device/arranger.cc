@@ -36,17 +36,9 @@ std::string limit_flags(const NodeConfig& config) {
   const auto add = [&](bool is_set, const char* flag, const std::string& value) {
     if (is_set) { flags += std::string(" --") + flag + " " + value; }
   };
-  const auto size = [](std::optional<std::uint64_t> bytes) {
-    return bytes.value_or(0) % 1'000'000 == 0 ? std::to_string(bytes.value_or(0) / 1'000'000) + "M"
-                                              : std::to_string(bytes.value_or(0));
-  };
   const NodeConfig usual;
-  add(config.memory_bytes.has_value(), "memory", size(config.memory_bytes));
-  add(config.threads != usual.threads, "threads", std::to_string(config.threads));
   add(config.is_context_set, "ctx", std::to_string(config.context_tokens));
   add(config.slots != usual.slots, "slots", std::to_string(config.slots));
-  add(config.gpu != usual.gpu, "gpu", config.gpu);
-  add(config.gpu_memory_bytes.has_value(), "gpu-memory", size(config.gpu_memory_bytes));
   add(config.guesser == kGuesserOff, "guesser", config.guesser);
   add(!config.engine_program.empty(), "engine-program", '"' + config.engine_program + '"');
   return flags;

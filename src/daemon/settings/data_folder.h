@@ -49,11 +49,11 @@ inline constexpr const char* kLentWeights = "lent_weights";
 ///   names         the key that each member's name belongs to (membership::NameBook)
 ///   shared_with   the same for the members that may see its prompts, if the owner names them
 ///   incarnation   the last one used
-///   last_start    name, ports, and the model with its settings
+///   last_start    name, ports, the model with its settings, and the owner's limits
 ///   reliability   which models agreed with each other, without their answers
 ///   display_name  the name for people, if the owner has chosen one
 ///   answers       how many answers to this node's users each member wrote
-///   phone         the key and the port of the link for phones, while there is one (a secret)
+///   phone         the link for phones with its keys, while there is one (a secret)
 ///   lend          the most bytes of memory that it lends, if the owner has set that
 ///   lock          held while a node runs
 ///   models/       pulled models (models/store.h); they are usable without a node

@@ -296,13 +296,11 @@ TEST_F(DataFolderTest, TheLastStartKeepsAnEngineAndItsSettings) {
                           .engine_model = "my model",
                           .engine_key_path = "/key",
                           .slots = 2,
-                          .context_tokens = 8192,
-                          .threads = 3,
-                          .gpu = "off"};
+                          .context_tokens = 8192};
   ASSERT_TRUE(open().save_last_start(LastStart::of(before)));
   const auto settings = [](const NodeConfig& it) {
     return std::tuple(it.model_path, it.engine_url, it.engine_model, it.engine_key_path, it.slots,
-                      it.context_tokens, it.threads, it.gpu);
+                      it.context_tokens);
   };
   EXPECT_EQ(settings(last_start_in(path_).engine_config()), settings(before));
 }

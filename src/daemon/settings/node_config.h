@@ -11,6 +11,7 @@
 #include "answers/run/strategy.h"
 #include "base/time.h"
 #include "daemon/settings/cluster_config.h"
+#include "daemon/settings/kept_limits.h"
 #include "node/split/placement.h"
 
 namespace murmur::daemon {
@@ -77,6 +78,7 @@ struct NodeConfig {
   std::optional<split::Card> card;  ///< the result, if the bundled engine is to use it
   /// The most memory that members may use; 0: none; empty: as at the last start.
   std::optional<std::uint64_t> lend_bytes;
+  bool lends_by_settings = false;  ///< that is from --config, so it holds for this start only
   std::optional<std::uint32_t> prompt_cache_mib;  ///< empty: sized from free memory
   std::uint32_t prompt_disk_mib = 8192;
   std::optional<bool> keeps_chats;       ///< empty: as the data folder says
@@ -95,6 +97,7 @@ struct NodeConfig {
   std::vector<std::string> share_with;
   std::vector<std::string> withheld;  ///< models that cannot be asked by name, or kWithholdAll
   bool no_exam = false;               ///< it examines neither its own model nor those of its peers
+  bool asks_for_exam = false;         ///< the owner has given --exam, now or at an earlier start
   moa::Plan plan;                     ///< for requests that set nothing else
 
   std::optional<std::size_t> queue_jobs;   ///< waiting and running: see queueing::limits_for()
@@ -108,6 +111,9 @@ struct NodeConfig {
   Duration drain_max = std::chrono::seconds(80);
   /// The node stops by itself after this time without requests; empty: never.
   std::optional<Duration> idle_max;
+
+  KeptLimits limits;       ///< for the next start; the fields above have them already
+  std::string kept_lines;  ///< names the limits that come from earlier starts, for the owner
 };
 
 }  // namespace murmur::daemon

@@ -1,5 +1,7 @@
 #include "daemon/settings/start.h"
 
+#include <spdlog/fmt/fmt.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
@@ -150,14 +152,9 @@ void each_setting(auto& start, const auto& visit) {
   visit("slots", start.slots);
   visit("ctx", start.context_tokens);
   visit("ctx_set", start.is_context_set);
-  visit("threads", start.threads);
-  visit("gpu", start.gpu);
   visit("engine_program", start.engine_program);
-  visit("memory", start.memory_bytes);
-  visit("work_for", start.work_for);
-  visit("share_with", start.share_with);
-  visit("withhold", start.withheld);
-  visit("gpu_memory", start.gpu_memory_bytes);
+  visit("settings", start.limits.settings_path);
+  visit("in_settings", start.limits.in_settings);
   visit("leaves_choice", start.leaves_choice);
   visit("host", start.host);
   visit("api_key_file", start.api_key_path);
@@ -188,6 +185,20 @@ void read_setting(std::string_view text, std::optional<Number>& into) {
   if (const auto number = take_leading<Number>(text)) { into = number; }
 }
 
+void read_limit(std::string_view line, KeptLimits& into) {
+  const std::string_view key = take_before(line, " ");
+  const auto* const limit = std::ranges::find_if(
+      kLimits, [key](const Limit& it) { return key == it.flag || key == it.old_key; });
+  if (key.empty() || limit == kLimits.end() || line == limit->lifted_by) { return; }
+  std::string& value = into.values[std::string(limit->flag)] = line;
+  if (key == limit->flag) { return; }
+  into.is_origin_unknown = true;
+  if (key.ends_with("memory")) {  // in bytes, but the flags need a unit
+    const auto bytes = static_cast<double>(number_or<std::uint64_t>(line, 0));
+    value = fmt::format("{}M", std::min(bytes / 1e6, 1e6));
+  }
+}
+
 std::string absolute_or_empty(const std::string& path) {
   return path.empty() ? "" : std::filesystem::absolute(path).string();
 }
@@ -215,16 +226,10 @@ LastStart LastStart::of(const NodeConfig& config) {
           .engine_key_path = absolute_or_empty(config.engine_key_path),
           .slots = config.slots,
           .context_tokens = config.context_tokens,
-          .threads = config.threads,
-          .gpu = config.gpu,
           .api_address = net::is_loopback(config.listen_address) ? "" : config.listen_address,
-          .work_for = config.work_for,
-          .share_with = config.share_with,
-          .memory_bytes = config.memory_bytes,
+          .limits = config.limits,
           .engine_program = config.engine_program,
           .is_context_set = config.is_context_set ? 1U : 0U,
-          .withheld = config.withheld,
-          .gpu_memory_bytes = config.gpu_memory_bytes,
           .leaves_choice = config.leaves_choice ? std::optional(1U) : std::nullopt,
           .host = config.listen_address == NodeConfig().listen_address ? "" : config.listen_address,
           .api_key_path = absolute_or_empty(config.api_key_path),
@@ -243,11 +248,7 @@ NodeConfig LastStart::engine_config() const {
           .context_tokens = context_tokens,
           // Earlier releases stored the default, too.
           .is_context_set = is_context_set != 0 || context_tokens != NodeConfig().context_tokens,
-          .threads = threads,
-          .gpu = gpu,
           .engine_program = engine_program,
-          .memory_bytes = memory_bytes,
-          .gpu_memory_bytes = gpu_memory_bytes,
           .leaves_choice = leaves_choice == 1U};
 }
 
@@ -257,6 +258,7 @@ std::vector<std::string> LastStart::to_lines() const {
     const std::string text = setting_text(value);
     if (!text.empty()) { lines.push_back(key + " " + text); }
   });
+  for (const auto& [flag, value] : limits.values) { lines.emplace_back(flag + " ").append(value); }
   return lines;
 }
 
@@ -266,6 +268,7 @@ LastStart LastStart::from_lines(const std::vector<std::string>& lines) {
     each_setting(start, [&](const std::string& key, auto& value) {
       if (line.starts_with(key + " ")) { read_setting(line.substr(key.size() + 1), value); }
     });
+    read_limit(line, start.limits);
   }
   return start;
 }

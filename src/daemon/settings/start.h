@@ -72,21 +72,14 @@ struct LastStart {
   std::string engine_key_path;
   std::uint32_t slots = NodeConfig().slots;
   std::uint32_t context_tokens = NodeConfig().context_tokens;
-  std::uint32_t threads = NodeConfig().threads;
-  std::string gpu = NodeConfig().gpu;
 
   std::string api_address;  ///< only to know that the machine has had it; empty: loopback
 
-  // As in NodeConfig; they apply whatever the model is.
-  std::string work_for = {};
-  std::vector<std::string> share_with = {};
+  KeptLimits limits = {};  ///< they apply whatever the model is
 
-  std::optional<std::uint64_t> memory_bytes = {};      ///< as in NodeConfig
-  std::string engine_program = {};                     ///< as in NodeConfig
-  std::uint32_t is_context_set = 0;                    ///< as in NodeConfig; 0 or 1
-  std::vector<std::string> withheld = {};              ///< as in NodeConfig
-  std::optional<std::uint64_t> gpu_memory_bytes = {};  ///< as in NodeConfig
-  std::optional<std::uint32_t> leaves_choice = {};     ///< as in NodeConfig; 1 or empty
+  std::string engine_program = {};                  ///< as in NodeConfig
+  std::uint32_t is_context_set = 0;                 ///< as in NodeConfig; 0 or 1
+  std::optional<std::uint32_t> leaves_choice = {};  ///< as in NodeConfig; 1 or empty
 
   // As in NodeConfig, for `murmur service install`. Earlier releases have noted none of these.
   std::string host = {};  ///< empty: the default

@@ -38,6 +38,18 @@ test('a node outlives its temporary files, also when it is idle', async (t) => {
   await answer(node);
 });
 
+test('limits outlast a model that is chosen on the page, and each start lists them', async (t) => {
+  const data = await usedFolder(t, ['oak', 'elm']);
+  const node = await gossipNode(t, 'desk', ['up'], ['--temporary-store'], data);
+  const request = { method: 'POST', headers: { 'Content-Type': 'application/json' } };
+  await fetch(`${node.url}/murmur/models/use`, { ...request, body: '{"model": "elm"}' });
+  await runs(node, 'elm');
+  await node.stop();
+  const again = await gossipNode(t, 'desk', ['up'], ['--log-level', 'off'], data);
+  await runs(again, 'elm');
+  await logged(again, /keeps --gpu off \(--gpu auto lifts it\).*keeps --temporary-store/s);
+});
+
 test('a node waits for the disk with its model, and forgets nothing meanwhile', async (t) => {
   const disk = join(scratch(t), 'disk');
   fs.mkdirSync(disk);

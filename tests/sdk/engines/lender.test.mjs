@@ -39,6 +39,16 @@ test('the limit is off at first, and the last one that was set is remembered', a
   assert.equal(await limitOf(await restarted(t, node)), 0);
 });
 
+test('a limit from a settings file ends with its line', async (t) => {
+  let node = await gossipNode(t, 'pi', ['up'], noModel);
+  const settings = join(node.data, 'node.toml');
+  writeFileSync(settings, 'lend = "50M"\n');
+  node = await restarted(t, node, ['--config', settings]);
+  assert.equal(await limitOf(node), 50e6);
+  writeFileSync(settings, '');
+  assert.equal(await limitOf(await restarted(t, node, ['--config', settings])), 0);
+});
+
 test('members see the offer, and a node that leaves forgets its limit', async (t) => {
   const desk = await gossipNode(t, 'desk', ['up'], noModel);
   const pi = await gossipNode(t, 'pi', ['join', desk.token], [...noModel, '--lend', '64MiB']);
