@@ -1,15 +1,21 @@
 #include "net/own_networks.h"
 
 #include <algorithm>
+#include <bit>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/multicast.hpp>
+#include <boost/asio/ip/network_v4.hpp>
+#include <boost/asio/ip/network_v6.hpp>
 #include <boost/asio/ip/unicast.hpp>
 #include <cstddef>
 #include <iterator>
 #include <map>
+#include <thread>
 #include <tuple>
 
 #include "base/result.h"
 #include "net/endpoint.h"
+#include "platform/router.h"
 #include "platform/sockets.h"
 
 namespace murmur::net {
@@ -30,7 +36,40 @@ std::vector<OwnAddress> containing(const gossip::Endpoint& there,
   return found;
 }
 
+std::string subnet_of(const OwnAddress& own) {
+  namespace ip = asio::ip;
+  const auto bits = static_cast<unsigned short>(std::min(own.prefix_bits, own.is_v4 ? 32U : 128U));
+  if (own.is_v4) {
+    const ip::network_v4 subnet(ip::make_address_v4(own.address), bits);
+    return subnet.network().to_string() + "/" + subnet.netmask().to_string();
+  }
+  const auto prefix = [bits](const std::string& address) {
+    return ip::network_v6(ip::make_address_v6(address), bits).network().to_string();
+  };
+  return prefix(own.address) + "/" + prefix("ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff");
+}
+
 }  // namespace
+
+std::string network_name(const OwnAddress& own, Duration patience) {
+  constexpr std::uint16_t kDiscardPort = 9;
+  constexpr auto kPause = std::chrono::milliseconds(20);
+  platform::Router router = platform::router_behind(own.interface, own.interface_index);
+  if (router.address != 0 && router.hardware.empty() && !own.is_tunnel) {
+    asio::io_context context;
+    asio::ip::udp::socket socket(context);
+    const asio::ip::address_v4 to(std::bit_cast<asio::ip::address_v4::bytes_type>(router.address));
+    error_code ec;
+    if (!open_to_neighbours(socket, own, 0)) {
+      socket.send_to(asio::const_buffer(), {to, kDiscardPort}, 0, ec);
+    }
+    for (; router.hardware.empty() && patience >= kPause; patience -= kPause) {
+      std::this_thread::sleep_for(kPause);
+      router = platform::router_behind(own.interface, own.interface_index);
+    }
+  }
+  return subnet_of(own) + " " + (router.hardware.empty() ? own.interface : router.hardware);
+}
 
 bool is_in_subnet(const OwnAddress& own, const gossip::Endpoint& there) {
   const auto here = gossip_endpoint(own.address, 0);

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/time.h"
 #include "cluster/gossip/endpoint.h"
 #include "net/asio.h"
 #include "net/own_address.h"
@@ -30,6 +31,12 @@ namespace murmur::net {
 /// kind that is.
 [[nodiscard]] std::vector<OwnAddress> networks_of(std::span<const OwnAddress> own,
                                                   const std::string& current);
+
+/// Returns a line that names the network of an address on every day, and whichever address the
+/// machine has there. Many networks have the same subnet, so it is "ADDRESS/MASK ROUTER" with the
+/// router's hardware address or, without one, the interface. If the system does not know that
+/// address, sends the router an empty datagram and blocks for at most `patience`.
+[[nodiscard]] std::string network_name(const OwnAddress& own, Duration patience);
 
 /// Returns whether the machine has an address of that family outside the bridges of containers.
 [[nodiscard]] bool has_network(std::span<const OwnAddress> own, bool is_v4);

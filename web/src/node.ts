@@ -234,11 +234,15 @@ export const change = (path: `/murmur/${string}`, what: object) => post(path, wh
 export const judge = (run: string, isRight?: boolean) =>
   post('/murmur/verdicts', { run, right: isRight ?? null });
 
-/** Returns the link for phones, or "" if there is none. Requires isLocal. */
-export async function phoneLink(): Promise<string> {
-  const response = await request('/murmur/phone');
-  return ((await response.json()) as { url: string }).url;
+export interface PhoneLink {
+  /** Empty or missing: none is served. */
+  url?: string;
+  /** There is one, but the device is not on its network. */
+  waiting?: boolean;
 }
+
+/** Requires isLocal. */
+export const phoneLink = async () => (await (await request('/murmur/phone')).json()) as PhoneLink;
 
 /** Returns how far the device has come in getting a cluster. Requires isLocal. */
 export async function setupState(): Promise<unknown> {

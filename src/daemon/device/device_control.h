@@ -68,6 +68,7 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] Result<std::string> open_to_phones() override { return phone_.open(); }
   [[nodiscard]] Result<std::string> renew_phone_link() override { return phone_.renew(); }
   [[nodiscard]] std::string phone_link() const override { return phone_.url(); }
+  [[nodiscard]] bool phone_link_waits() const override { return phone_.is_elsewhere(); }
   [[nodiscard]] Result<void> close_to_phones() override { return phone_.close(); }
 
  private:

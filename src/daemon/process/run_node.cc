@@ -17,6 +17,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/encoding.h"
 #include "base/result.h"
@@ -234,6 +235,7 @@ class NodeProcess {
     server.device = &device_;
     if (!server.proposals_only) { server.documents = &documents_; }
     if (!server.proposals_only) { jobs_.serve_at(server); }
+    server.families.push_back(&device_.phone());
     return http::Server::listen(io_.get_executor(), std::move(server), driver_.clients(),
                                 driver_.cluster_service());
   }
@@ -256,31 +258,20 @@ class NodeProcess {
   }
 
   [[nodiscard]] PhoneLink::Process phone_functions() {
-    return {.address = [this] { return address_for_phones(); },
-            .listen = std::bind_front(&NodeProcess::listen_to_phones, this),
-            .url = std::bind_front(&NodeProcess::url_at, this),
+    return {.addresses = [this] { return addresses_for_phones(); },
+            .usual_server = [this] { return user_server(config_, plan_.access); },
+            .listen = std::bind_front(&NodeProcess::open_server, this),
             .retire = [this](http::Server server) { tasks_.spawn(retire(std::move(server))); },
             .is_locked_out = [this] { return driver_.missed_key_change(); },
             .has_company = [this] { return driver_.has_company(); }};
   }
 
-  /// Returns the address at which other devices reach this one; empty: it is in no network.
-  [[nodiscard]] std::string address_for_phones() const {
-    if (cluster_ != nullptr && !net::is_loopback(cluster_->address())) {
-      return cluster_->address();
-    }
-    const auto own = net::own_addresses();
-    return own.empty() ? "" : own.front().address;
-  }
-
-  Result<http::Server> listen_to_phones(const std::string& address, std::uint16_t port,
-                                        const std::string& key) {
-    http::ServerConfig server = user_server(config_, plan_.access);
-    server.address = address;
-    server.port = port;
-    server.keys = http::ApiKeys({key});
-    server.keys.shared_owner = "phones";  // their batches outlive a link
-    return open_server(std::move(server));
+  /// Returns this device's addresses, first the one at which its members reach it.
+  [[nodiscard]] std::vector<net::OwnAddress> addresses_for_phones() const {
+    std::vector<net::OwnAddress> own = net::own_addresses();
+    const std::string usual = cluster_ == nullptr ? "" : cluster_->address();
+    std::ranges::stable_sort(own, {}, [&](const auto& it) { return it.address != usual; });
+    return own;
   }
 
   asio::awaitable<void> use_model(std::string path, std::function<void(Result<void>)> done) {
@@ -330,10 +321,9 @@ class NodeProcess {
     entry_.emplace(*std::move(entry));
   }
 
-  [[nodiscard]] std::string url() const { return url_at(config_.listen_address, server_->port()); }
-  [[nodiscard]] std::string url_at(const std::string& address, std::uint16_t port) const {
+  [[nodiscard]] std::string url() const {
     return (plan_.access.certificate ? "https://" : "http://") +
-           net::authority({.host = address, .port = port});
+           net::authority({.host = config_.listen_address, .port = server_->port()});
   }
 
   asio::awaitable<void> stop_when_idle(Duration idle_max) {

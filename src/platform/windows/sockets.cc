@@ -14,9 +14,11 @@
 #include <cstring>
 #include <thread>
 
+#include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/text.h"
 #include "platform/files.h"
+#include "platform/router.h"
 
 namespace murmur::platform {
 namespace {
@@ -247,6 +249,30 @@ std::vector<InterfaceAddress> interface_addresses() {
     }
   }
   return found;
+}
+
+Router router_behind(const std::string& /*interface_name*/, unsigned interface_index) {
+  const auto routes = fetched([](void* into, ULONG* bytes) {
+    return ::GetIpForwardTable(static_cast<MIB_IPFORWARDTABLE*>(into), bytes, TRUE);
+  });
+  const auto neighbours = fetched([](void* into, ULONG* bytes) {
+    return ::GetIpNetTable(static_cast<MIB_IPNETTABLE*>(into), bytes, FALSE);
+  });
+  Router router;
+  if (routes.empty()) { return router; }
+  const auto* const ways = reinterpret_cast<const MIB_IPFORWARDTABLE*>(routes.data());
+  for (const MIB_IPFORWARDROW& row : std::span(&ways->table[0], ways->dwNumEntries)) {
+    if (row.dwForwardIfIndex != interface_index || row.dwForwardDest != 0) { continue; }
+    router.address = row.dwForwardNextHop;
+  }
+  if (neighbours.empty()) { return router; }
+  const auto* const known = reinterpret_cast<const MIB_IPNETTABLE*>(neighbours.data());
+  for (const MIB_IPNETROW& row : std::span(&known->table[0], known->dwNumEntries)) {
+    const bool is_it = row.dwIndex == interface_index && row.dwAddr == router.address;
+    if (!is_it || row.dwType == MIB_IPNET_TYPE_INVALID) { continue; }
+    router.hardware = to_hex({reinterpret_cast<const char*>(&row.bPhysAddr[0]), row.dwPhysAddrLen});
+  }
+  return router;
 }
 
 void ignore_refusals(asio::ip::udp::socket& socket) {

@@ -182,6 +182,8 @@ class DeviceService {
   [[nodiscard]] virtual Result<std::string> renew_phone_link() = 0;
   /// Returns that address; empty while the page is not open to phones.
   [[nodiscard]] virtual std::string phone_link() const = 0;
+  /// Returns whether there is a link that waits for the network on which it was made.
+  [[nodiscard]] virtual bool phone_link_waits() const { return false; }
   /// Does the reverse of open_to_phones(). Idempotent.
   [[nodiscard]] virtual Result<void> close_to_phones() = 0;
 };

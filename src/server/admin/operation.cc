@@ -264,6 +264,12 @@ Response text_response(std::string_view name, const Result<std::string>& text) {
   return {.body = openai::JsonWriter().begin_object().member(name, *text).end_object().take()};
 }
 
+Response phone_response(const DeviceService& device) {
+  openai::JsonWriter out;
+  out.begin_object().member("url", device.phone_link());
+  return {.body = out.member("waiting", device.phone_link_waits()).end_object().take()};
+}
+
 void start_widening(const Request& request, DeviceService& device,
                     const std::shared_ptr<Outbox>& out) {
   openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
@@ -334,7 +340,7 @@ void start_operation(Operation operation, const Request& request, const ServerCo
       if (request.method == "POST") {
         return out->end(text_response("url", device->open_to_phones()));
       }
-      return out->end(text_response("url", {boost::system::in_place_value, device->phone_link()}));
+      return out->end(phone_response(*device));
     case RenewPhoneLink: return out->end(text_response("url", device->renew_phone_link()));
     case CloseToPhones: return out->end(response_to(device->close_to_phones()));
   }

@@ -73,6 +73,7 @@ bool ApiKeys::hold(std::string_view key) const {
   const std::string shown = key_digest(key);
   bool found = false;
   for (const std::string& digest : digests_) { found |= equal_in_constant_time(digest, shown); }
+  if (found && on_use) { on_use(); }
   return found;
 }
 
@@ -264,7 +265,7 @@ std::string owner_of(const Request& request, const ApiKeys& keys) {
 
 std::optional<openai::ApiError> key_refusal(const Request& request, const ApiKeys& keys) {
   const bool is_open = request.path == "/health" || request.path == "/v1/health" ||
-                       is_preflight(request) ||
+                       request.path == kPhoneCertificatePath || is_preflight(request) ||
                        (is_page(request.path) &&
                         (request.path != "/" || (request.wants_page && !page_files().empty())));
   if (is_open || shows_key(request, keys)) { return std::nullopt; }

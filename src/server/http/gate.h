@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,10 @@
 #include "server/http/routes.h"
 
 namespace murmur::http {
+
+/// Has the certificate of the link for phones. It needs no key, because a client must not send one
+/// before it trusts the node.
+inline constexpr std::string_view kPhoneCertificatePath = "/murmur/phone/certificate";
 
 /// The length of a key; shorter ones could be guessed.
 inline constexpr std::size_t kApiKeyBytesMin = 16;
@@ -37,6 +42,8 @@ class ApiKeys {
 
   /// If set, what clients store belongs to this owner, whichever key they have.
   std::string shared_owner;
+  /// If set, is called whenever a client shows one of the keys.
+  std::function<void()> on_use;
 
  private:
   std::vector<std::string> digests_;

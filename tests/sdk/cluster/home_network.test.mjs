@@ -37,12 +37,13 @@ test('a phone gets the page with one click, and a key', { skip: why || skip }, a
   const desk = await home(t);
   const page = await open(t, desk);
   await page.getByRole('link', { name: 'Devices' }).click();
+  await page.getByText('warns that the connection is not private').waitFor();
   await page.getByRole('button', { name: 'Open on your phone' }).click();
   await page.getByRole('img', { name: 'QR code' }).waitFor();
   const url = await page.locator('.phone code').textContent();
-  assert.match(url, /^http:\/\/192\.168\.7\.2:\d+\/#key=[0-9a-f]{32}$/);
+  assert.match(url, /^https:\/\/192\.168\.7\.2:\d+\/#key=[0-9a-f]{32}$/);
 
-  const phone = { viewport: { width: 360, height: 640 }, isMobile: true };
+  const phone = { viewport: { width: 360, height: 640 }, isMobile: true, ignoreHTTPSErrors: true };
   const there = await open(t, { url }, phone);
   await put(there, 'Explain it.');
   await there.getByText('Yes.').waitFor();

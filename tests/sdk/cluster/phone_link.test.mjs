@@ -1,18 +1,35 @@
 // The link for phones, in a home network of its own: it lasts until something ends it.
 import assert from 'node:assert/strict';
-import { existsSync, statSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { get } from 'node:https';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { open, put, skip as noBrowser } from '../support/browser.mjs';
 import { eventually, memberNode, run, scratch, script, startNodeAt } from '../support/murmur.mjs';
 import { enterNamespaces, execute } from '../support/namespaces.mjs';
 
 const skip = await enterNamespaces(fileURLToPath(import.meta.url));
-const address = (verb) => execute('ip', 'address', verb, '192.168.7.2/24', 'dev', 'home');
+const address = (verb, own = '192.168.7.2') =>
+  execute('ip', 'address', verb, `${own}/24`, 'dev', 'home');
+const atRouter = (...words) => execute('ip', '-n', 'router', ...words);
+/** Plugs the device into the router with this hardware address. All have the same subnet. */
+function plugInto(router, own = '192.168.7.2') {
+  execute('ip', 'address', 'flush', 'dev', 'home');
+  atRouter('link', 'set', 'lan', 'address', router);
+  address('add', own);
+  execute('ip', 'route', 'add', 'default', 'via', '192.168.7.1');
+}
+const [ourRouter, otherRouter] = ['02:00:00:00:00:01', '02:00:00:00:00:02'];
 if (!skip) {
-  execute('ip', 'link', 'add', 'home', 'type', 'veth', 'peer', 'name', 'router');
-  for (const end of ['home', 'router']) execute('ip', 'link', 'set', end, 'up');
-  address('add');
+  execute('mount', '-t', 'tmpfs', 'none', '/run');
+  execute('ip', 'netns', 'add', 'router');
+  execute('ip', 'link', 'add', 'home', 'type', 'veth', 'peer', 'name', 'lan', 'netns', 'router');
+  execute('ip', 'link', 'set', 'home', 'up');
+  atRouter('link', 'set', 'lan', 'up');
+  atRouter('address', 'add', '192.168.7.1/24', 'dev', 'lan');
+  plugInto(ourRouter);
 }
 
 const source = (t) => ['--script', script(t, 's', [{ answer: 'Yes.' }])];
@@ -28,15 +45,28 @@ async function change(node, path = '') {
   return (await response.json()).url;
 }
 
+/** Resolves with a response and the server's certificate. Without `ca` it accepts any. */
+const visit = (url, { ca, headers } = {}) =>
+  new Promise((resolve, reject) => {
+    get(url, { ca, headers, rejectUnauthorized: Boolean(ca), agent: false }, (response) => {
+      const certificate = new X509Certificate(response.socket.getPeerCertificate().raw);
+      let body = '';
+      response.on('data', (text) => (body += text));
+      response.on('end', () => resolve({ status: response.statusCode, body, certificate }));
+    }).on('error', reject);
+  });
+
 /** Resolves with the status that a phone with this link gets, or with why it gets none. */
-function statusAt(link) {
+function statusAt(link, ca) {
   const { origin, hash } = new URL(link);
   const headers = { Authorization: `Bearer ${hash.slice('#key='.length)}` };
-  return fetch(`${origin}/v1/models`, { headers }).then(
+  return visit(`${origin}/v1/models`, { ca, headers }).then(
     ({ status }) => status,
-    () => 'closed',
+    ({ code, message }) => (/^E(CONN|NET|HOST)/.test(code) ? 'closed' : message),
   );
 }
+
+const authorityOf = async (node) => (await fetch(`${node.url}/murmur/phone/certificate`)).text();
 
 test('the link, a new one and their end each survive a restart', { skip }, async (t) => {
   const data = scratch(t);
@@ -72,9 +102,83 @@ test('a node without a cluster keeps it too, and waits for the network', { skip 
   await first.stop();
   assert.equal(await linkOf(await start(8501)), '', 'another node has no link');
   address('del');
-  const again = await start(8500).finally(() => address('add'));
+  const again = await start(8500).finally(() => plugInto(ourRouter));
   await eventually(async () => (await statusAt(link)) === 200, 'the link works again');
   assert.equal(await linkOf(again), link);
+});
+
+test('programs download its certificate, which the node keeps', { skip }, async (t) => {
+  const data = scratch(t);
+  const desk = await member(t, 'desk', data);
+  assert.equal((await fetch(`${desk.url}/murmur/phone/certificate`)).status, 404);
+  const link = await change(desk);
+  const place = `${new URL(link).origin}/murmur/phone/certificate`;
+  const { body: ca, certificate } = await visit(place);
+  assert.equal(ca, await authorityOf(desk));
+  assert.doesNotMatch(ca, /PRIVATE/);
+  assert.equal(await statusAt(link, ca), 200);
+
+  // Apple's systems require these, and Android installs only authorities.
+  const days = (Date.parse(certificate.validTo) - Date.parse(certificate.validFrom)) / 86_400_000;
+  assert.ok(days <= 825);
+  assert.deepEqual(certificate.keyUsage, ['1.3.6.1.5.5.7.3.1']);
+  assert.equal(certificate.subjectAltName, 'IP Address:192.168.7.2');
+  assert.ok(new X509Certificate(ca).ca);
+  writeFileSync(join(data, 'ca.pem'), ca);
+  const text = `${execute('openssl', 'x509', '-in', join(data, 'ca.pem'), '-text')}`;
+  assert.match(text, /Permitted:\s+DNS:invalid\s+IP:192.168.7.0\/255.255.255.0\n/);
+
+  await change(desk, '/renew');
+  await desk.stop();
+  await member(t, 'desk', data);
+  assert.equal((await visit(place, { ca })).certificate.fingerprint, certificate.fingerprint);
+});
+
+test('it follows a new address, but not into another network', { skip }, async (t) => {
+  t.after(() => plugInto(ourRouter));
+  const desk = await member(t, 'desk', scratch(t));
+  const link = await change(desk);
+  const ca = await authorityOf(desk);
+  plugInto(otherRouter);
+  const waits = async () => (await (await fetch(`${desk.url}/murmur/phone`)).json()).waiting;
+  await eventually(waits, 'it notices the other router');
+  assert.equal(await statusAt(link), 'closed');
+
+  plugInto(ourRouter, '192.168.7.3');
+  const moved = link.replace('192.168.7.2', '192.168.7.3');
+  await eventually(async () => (await linkOf(desk)) === moved, 'it is back');
+  assert.equal(await statusAt(moved, ca), 200);
+});
+
+test('a phone moves its chats from an HTTP link', { skip: skip || noBrowser }, async (t) => {
+  const data = scratch(t);
+  await (await member(t, 'desk', data)).stop();
+  writeFileSync(join(data, 'phone'), `${'a'.repeat(32)} 8600 0\n`, { mode: 0o600 });
+  const desk = await member(t, 'desk', data);
+  const url = await linkOf(desk);
+  assert.equal(url, `http://192.168.7.2:8600/#key=${'a'.repeat(32)}`);
+  const phone = await open(t, { url }, { ignoreHTTPSErrors: true });
+  await put(phone, 'Is it Tuesday?');
+  await phone.locator('.end').waitFor();
+
+  const page = await open(t, desk);
+  await page.getByRole('link', { name: 'Devices' }).click();
+  await page.getByText('“Export all chats” on each phone').waitFor();
+  await page.getByRole('button', { name: 'Make a new link' }).click();
+  await page.getByText('Has each phone exported its chats?').waitFor();
+  assert.equal(await linkOf(desk), url);
+  await phone.getByText('Move or keep chats').click();
+  const [download] = await Promise.all([
+    phone.waitForEvent('download'),
+    phone.getByRole('button', { name: 'Export all chats' }).click(),
+  ]);
+  await page.getByRole('button', { name: 'Yes, end this link' }).click();
+  await page.getByText('https://192.168.7.2:8600/#key=').waitFor();
+
+  await phone.goto(await linkOf(desk));
+  await phone.getByText('Move or keep chats').click();
+  await phone.getByLabel('Import chats').setInputFiles(await download.path());
+  await phone.getByText('Chats imported: 1. Already here: 0.').waitFor();
 });
 
 test('leaving the cluster ends it', { skip }, async (t) => {

@@ -163,7 +163,7 @@ test('a device is renamed by keyboard, and a refusal keeps the draft', { skip },
 
 test('the link for phones is shown again, renewed and ended', { skip }, async (t) => {
   const { node, page } = await household(t, four);
-  const link = (key) => () => [200, { url: `http://192.0.2.7:8411/#key=${key}` }];
+  const link = (key) => () => [200, { url: `https://192.0.2.7:8411/#key=${key}` }];
   node.routes['GET /murmur/phone'] = link('old');
   node.routes['POST /murmur/phone/renew'] = link('new');
   node.routes['POST /murmur/phone/close'] = () => [200, {}];
@@ -175,6 +175,16 @@ test('the link for phones is shown again, renewed and ended', { skip }, async (t
   await page.getByRole('button', { name: 'Close it again' }).click();
   await page.getByText('The link no longer works.').waitFor();
   assert.equal(await page.getByRole('img', { name: 'QR code' }).count(), 0);
+});
+
+test('a link that waits for its network can be renewed for this one', { skip }, async (t) => {
+  const { node, page } = await household(t, four);
+  node.routes['GET /murmur/phone'] = () => [200, { url: '', waiting: true }];
+  node.routes['POST /murmur/phone/renew'] = () => [200, { url: 'https://192.0.2.7/#key=new' }];
+  await show(page, 'devices');
+  await page.getByText('back in the network where it was made').waitFor();
+  await page.getByRole('button', { name: 'Make a new link' }).click();
+  await page.getByRole('img', { name: 'QR code' }).waitFor();
 });
 
 test('real devices are renamed, counted and judged', { skip }, async (t) => {

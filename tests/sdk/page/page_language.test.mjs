@@ -225,7 +225,7 @@ async function walkThroughDevices({ node, page }) {
   await page.locator('.name button').first().click();
   await page.locator('.rename input').fill('長');
   await fails(page, () => page.locator('.rename .main').click());
-  node.routes['POST /murmur/phone'] = () => [200, { url: 'http://192.0.2.7:8411/#key=1' }];
+  node.routes['POST /murmur/phone'] = () => [200, { url: 'https://192.0.2.7:8411/#key=1' }];
   node.routes['POST /murmur/phone/renew'] = refusal(409, 'cluster_refused', coded('no_network'));
   await page.locator('.phone button').click();
   await page.locator('.code').waitFor();

@@ -3,7 +3,7 @@ import { encode } from 'uqr';
 import { useEffect, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { words } from '../language.ts';
-import { change, phoneLink } from '../node.ts';
+import { change, type PhoneLink, phoneLink } from '../node.ts';
 import { Alert } from '../saying.tsx';
 
 function Code({ text }: { text: string }) {
@@ -19,48 +19,74 @@ function Code({ text }: { text: string }) {
   );
 }
 
+type Order = 'renew' | 'close';
+
 export function Phone() {
   const w = words.value;
-  const [url, setUrl] = useState('');
+  const [link, setLink] = useState<PhoneLink>();
   const [news, setNews] = useState<'phoneRenewed' | 'phoneClosed'>();
+  const [unconfirmed, setUnconfirmed] = useState<Order>();
   const { attempt, isBusy, failure } = useAttempt();
   // If this fails, the button that opens the link says why.
   useEffect(
     () =>
       void phoneLink().then(
-        (link) => setUrl((newer) => newer || link),
+        (found) => setLink((newer) => newer ?? found),
         () => undefined,
       ),
     [],
   );
-  const order = (path: `/murmur/${string}`, done?: typeof news) => async () => {
+  const { url = '', waiting = false } = link ?? {};
+  // A browser stores chats by address, and every new link has another one than these.
+  const isPlain = url.startsWith('http:');
+  const send = async (order?: Order) => {
     if (isBusy) return;
     setNews(undefined);
+    setUnconfirmed(undefined);
     await attempt(async () => {
-      setUrl(((await change(path, {})) as { url?: string }).url ?? '');
-      setNews(done);
+      setLink((await change(order ? `/murmur/phone/${order}` : '/murmur/phone', {})) as PhoneLink);
+      setNews(order && (order === 'renew' ? 'phoneRenewed' : 'phoneClosed'));
     });
   };
+  const ask = (order: Order) => () => (isPlain ? setUnconfirmed(order) : void send(order));
+  const exists = url !== '' || waiting;
   return (
     <section class="phone" aria-label={w.onPhone}>
-      {url && <Code text={url} />}
       <div>
         <h3>{w.onPhone}</h3>
-        <p>{url ? w.scan : w.phoneHint}</p>
+        <p>{waiting ? w.phoneWaits : url ? w.scan : w.phoneHint}</p>
+        {isPlain ? (
+          <p>{w.phoneIsPlain(w.chatTools, w.exportChats, w.importChats)}</p>
+        ) : (
+          <p>{w.phoneWarning}</p>
+        )}
         {url && <code>{url}</code>}
+        {url && !isPlain && <p>{w.phoneLasts}</p>}
         <div class="buttons">
-          {url && (
-            <button onClick={order('/murmur/phone/renew', 'phoneRenewed')}>{w.renewPhone}</button>
-          )}
-          <button
-            onClick={url ? order('/murmur/phone/close', 'phoneClosed') : order('/murmur/phone')}
-          >
-            {url ? w.closePhone : w.openOnPhone}
+          {exists && <button onClick={ask('renew')}>{w.renewPhone}</button>}
+          <button onClick={exists ? ask('close') : () => void send()}>
+            {exists ? w.closePhone : w.openOnPhone}
           </button>
         </div>
+        {unconfirmed && (
+          <div class="sure">
+            {unconfirmed === 'renew' && <p>{w.phoneWarning}</p>}
+            <p role="status">{w.phoneChatsSaved}</p>
+            <button class="main" onClick={() => void send(unconfirmed)}>
+              {w.phoneGoOn}
+            </button>
+            <button onClick={() => setUnconfirmed(undefined)}>{w.cancel}</button>
+          </div>
+        )}
+        {url && !isPlain && (
+          <a href="./murmur/phone/certificate" download="murmur.crt">
+            {w.phoneCertificate}
+          </a>
+        )}
         {news && <p role="status">{w[news]}</p>}
         <Alert failure={failure} />
       </div>
+      {url && <Code text={url} />}
     </section>
   );
 }

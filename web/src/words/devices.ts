@@ -132,6 +132,21 @@ export const en = {
   scan:
     'Scan this code with a phone in the same network. The link keeps working after a ' +
     'restart, for anybody who has it.',
+  phoneWarning:
+    'The phone’s browser first warns that the connection is not private, because this device ' +
+    'has made its certificate itself. The connection is encrypted. Tap “Advanced” or “Show ' +
+    'Details”, and go on to the page.',
+  phoneLasts: 'It works only in this network, and ends after 90 days without use.',
+  phoneWaits:
+    'The link works again when this device is back in the network where it was made. If you ' +
+    'have a new router, make a new link.',
+  phoneIsPlain: (tools: string, save: string, load: string) =>
+    'This link is not encrypted. A new one is, but a phone does not see its present chats ' +
+    `there. To move them, first choose “${tools}” and “${save}” on each phone. Then make the ` +
+    `new link, scan it, and choose “${load}”.`,
+  phoneChatsSaved: 'Has each phone exported its chats? It cannot open them once this link ends.',
+  phoneGoOn: 'Yes, end this link',
+  phoneCertificate: 'Download the certificate for programs',
   renewPhone: 'Make a new link',
   phoneRenewed: 'This is a new link. The old one no longer works.',
   closePhone: 'Close it again',
@@ -255,6 +270,17 @@ export const hant: typeof en = {
   onPhone: '在手機上使用',
   phoneHint: '同一個網路中的手機可以直接使用這個頁面，不必安裝任何東西。',
   scan: '請用同一個網路中的手機掃描。重新啟動後連結仍然有效，拿到連結的人都能使用。',
+  phoneWarning:
+    '手機的瀏覽器會先警告「連線不是私人連線」，因為憑證是這台裝置自己簽發的。連線是加密的。' +
+    '請點「進階」或「顯示詳細資訊」，再繼續前往頁面。',
+  phoneLasts: '連結只在這個網路中有效，90 天沒有使用就會失效。',
+  phoneWaits: '這台裝置回到建立連結時的網路後，連結就會恢復。如果換了路由器，請更換連結。',
+  phoneIsPlain: (tools, save, load) =>
+    '這個連結沒有加密。新的連結會加密，但手機在那裡看不到現有的對話。' +
+    `要搬移對話，請先在每支手機上選「${tools}」和「${save}」，再更換連結、掃描，然後選「${load}」。`,
+  phoneChatsSaved: '每支手機都匯出對話了嗎？這個連結失效後，手機就打不開那些對話。',
+  phoneGoOn: '是，結束這個連結',
+  phoneCertificate: '下載給程式使用的憑證',
   renewPhone: '更換連結',
   phoneRenewed: '這是新的連結，舊的已經失效。',
   closePhone: '停用連結',
@@ -378,6 +404,17 @@ export const hans: typeof en = {
   onPhone: '在手机上使用',
   phoneHint: '同一个网络中的手机可以直接使用这个页面，不必安装任何东西。',
   scan: '请用同一个网络中的手机扫描。重新启动后链接仍然有效，拿到链接的人都能使用。',
+  phoneWarning:
+    '手机的浏览器会先警告“连接不是私密连接”，因为证书是这台设备自己签发的。连接是加密的。' +
+    '请点“高级”或“显示详细信息”，再继续前往页面。',
+  phoneLasts: '链接只在这个网络中有效，90 天没有使用就会失效。',
+  phoneWaits: '这台设备回到创建链接时的网络后，链接就会恢复。如果换了路由器，请更换链接。',
+  phoneIsPlain: (tools, save, load) =>
+    '这个链接没有加密。新的链接会加密，但手机在那里看不到现有的对话。' +
+    `要迁移对话，请先在每部手机上选“${tools}”和“${save}”，再更换链接、扫描，然后选“${load}”。`,
+  phoneChatsSaved: '每部手机都导出对话了吗？这个链接失效后，手机就打不开那些对话。',
+  phoneGoOn: '是，结束这个链接',
+  phoneCertificate: '下载给程序使用的证书',
   renewPhone: '更换链接',
   phoneRenewed: '这是新的链接，旧的已经失效。',
   closePhone: '停用链接',
