@@ -187,8 +187,7 @@ class EngineJobs::Impl {
     if (!info_ || jobs_.empty()) { return Awaited::Nothing; }
     const bool any_whole = std::any_of(jobs_.begin(), jobs_.end(), [this](const auto& entry) {
       const EngineJob& job = *entry.second;
-      const bool may_fetch =
-          std::visit([](const auto& it) { return !it.helpers.holders.words.empty(); }, *job.generation);
+      const bool may_fetch = !context_of(*job.generation).helpers.holders.words.empty();
       const bool reads_silently = job.has_media || may_fetch || !traits_.fields.progress;
       return is_whole(*job.generation) || job.asks_whole || (reads_silently && !job.was_heard);
     });

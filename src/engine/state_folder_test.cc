@@ -70,7 +70,9 @@ TEST_F(StateFolder, AnErasureTakesTheFilesOfItsSourceAndThoseThatNameNone) {
     sources.add(source);
     return "a-" + sources.to_text() + ".own";
   };
-  for (const std::string& it : {name_with(1), name_with(2), std::string("a-b.own")}) { put(it, {}); }
+  for (const std::string& it : {name_with(1), name_with(2), std::string("a-b.own")}) {
+    put(it, {});
+  }
   EXPECT_TRUE(erase_states(folder_.path(), 1));
   EXPECT_EQ(names(), Names{name_with(2)});
   EXPECT_TRUE(erase_states(folder_.path(), std::nullopt));

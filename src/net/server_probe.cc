@@ -47,8 +47,8 @@ asio::awaitable<Result<void>> probe_server(Endpoint endpoint) {
 asio::awaitable<bool> is_at_home(Endpoint endpoint) {
   if (!endpoint.socket_path.empty()) { co_return true; }
   asio::ip::tcp::resolver resolver(co_await asio::this_coro::executor);
-  const auto [ec, results] =
-      co_await resolver.async_resolve(endpoint.host, "", asio::ip::tcp::resolver::flags{}, kNoThrow);
+  const auto [ec, results] = co_await resolver.async_resolve(
+      endpoint.host, "", asio::ip::tcp::resolver::flags{}, kNoThrow);
   const std::vector<OwnAddress> networks = home_networks();
   co_return !ec && std::ranges::all_of(results, [&](const auto& result) {
     const std::string address = result.endpoint().address().to_string();

@@ -18,8 +18,8 @@ bool counts_as_home(const Endpoint& server) {
 
 // It only looks at the addresses, and sends nothing there.
 TEST(ServerAtHome, HasAnAddressOfThisMachineOrOfAPrivateNetwork) {
-  for (const char* host : {"localhost", "127.0.0.2", "::1", "10.1.2.3", "172.31.0.9",
-                           "192.168.7.7", "100.101.1.2", "fd12::9"}) {
+  for (const char* host : {"localhost", "127.0.0.2", "::1", "10.1.2.3", "172.31.0.9", "192.168.7.7",
+                           "100.101.1.2", "fd12::9"}) {
     EXPECT_TRUE(counts_as_home({.host = host})) << host;
   }
   EXPECT_TRUE(counts_as_home({.socket_path = "/run/engine.sock"}));

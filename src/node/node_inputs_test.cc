@@ -454,7 +454,8 @@ TEST_F(ClusterNodeTest, ANodeThatWorksOnlyForItselfSaysSoAndRefusesEveryKindOfWo
 }
 
 TEST_F(ClusterNodeTest, OnlyItsAudienceBecomesItsPeers) {
-  start({{NodeId{2}, "garage"}, {NodeId{3}, "cloud"}}, Sharing(Sharing::Names{"cellar", "garage", "nobody"}));
+  start({{NodeId{2}, "garage"}, {NodeId{3}, "cloud"}},
+        Sharing(Sharing::Names{"cellar", "garage", "nobody"}));
   meet("cellar", 2);
   meet("shed", 3);
   meet("cloud", 4);

@@ -89,7 +89,8 @@ std::vector<std::uint8_t> cut_back(const together::Model& model, const State& st
 
 /// A call to one member.
 struct Call {
-  Call(const prompt::Tickets& holders, const std::string& ticket) : channel(holders.place, ticket) {}
+  Call(const prompt::Tickets& holders, const std::string& ticket)
+      : channel(holders.place, ticket) {}
   ~Call() { channel.hang_up(); }  // so that `offer` ends
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
@@ -144,9 +145,8 @@ StatePtr fetch(Slots& slots, const Summary& request, const prompt::Tickets& hold
                                                  : static_cast<double>(tokens - present) * token_s;
   };
   if (reading_s(request.tokens.size()) < kReadingMinS) { return nullptr; }
-  const std::string hashes =
-      block_hashes(std::span(request.tokens).first(request.tokens.size() - 1),
-                   request.label.custody);
+  const std::string hashes = block_hashes(
+      std::span(request.tokens).first(request.tokens.size() - 1), request.label.custody);
   std::list<Call> calls;
   for (const std::string& ticket : holders.words) {
     Call& call = calls.emplace_back(holders, ticket);

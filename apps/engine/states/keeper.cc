@@ -136,7 +136,8 @@ void follow_erasures() {
     it.guesser_remembers = !it.on_erasure();
   } else if (it.guesser_remembers && it.on_erasure()) {
     it.guesser_remembers = false;
-    it.slots->store().erase(prompt::source_of(prompt::kOfMembers));  // it may have saved its text since
+    it.slots->store().erase(
+        prompt::source_of(prompt::kOfMembers));  // it may have saved its text since
   }
 }
 
@@ -166,7 +167,8 @@ void see_task(const server_task& task, const server_http_req& request) {
 
 void change_prompt(hooks::Slot slot, const server_task& task) {
   Job* const job = task.is_child() ? nullptr : task.params.job.get();
-  keeper().slots->change(slot, summary_of(task), job != nullptr ? std::move(job->fetched) : nullptr);
+  keeper().slots->change(slot, summary_of(task),
+                         job != nullptr ? std::move(job->fetched) : nullptr);
 }
 
 void read_ahead(const Summary& prompt) {

@@ -84,12 +84,13 @@ TEST(Sources, HaveAllThatWereAddedAndHardlyAnyOther) {
 }
 
 TEST(JobContext, SurvivesItsHeader) {
-  JobContext context{.custody = {Audience::Device, Asker::Own, UINT64_MAX, true, true},
-                     .helpers = {.partners = {"/run/a b", {"YQ==", "Yg=="}}, .writer = {"s", {"#1"}}},
-                     .is_background = true,
-                     .is_ahead = true};
+  JobContext context{
+      .custody = {Audience::Device, Asker::Own, UINT64_MAX, true, true},
+      .helpers = {.partners = {"/run/a b", {"YQ==", "Yg=="}}, .writer = {"s", {"#1"}}},
+      .is_background = true,
+      .is_ahead = true};
   context.custody.sources.add(7);
-  for (const std::vector<std::string>& only : {std::vector<std::string>{"Küche, oben", "pi"}, {}}) {
+  for (const std::vector<std::string>& only : {std::vector<std::string>{"Pi, too", "pi"}, {}}) {
     context.custody.only = only;
     EXPECT_EQ(context_from(to_header(context)), context);
   }

@@ -69,7 +69,9 @@ std::string to_header(const JobContext& context) {
   const JobContext usual;
   std::string text;
   const auto write = [&](const std::string& name, const auto& value, const auto& its_default) {
-    if (value != its_default) { text += (text.empty() ? "" : " ") + name + '=' + field_text(value); }
+    if (value != its_default) {
+      text += (text.empty() ? "" : " ") + name + '=' + field_text(value);
+    }
   };
   each_field(write, context, usual);
   return text;

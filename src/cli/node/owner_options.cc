@@ -135,6 +135,10 @@ void add_owner_flags(Options& options, daemon::NodeConfig& config) {
                     "Device that may see this node's prompts, by its id in murmur peers; "
                     "repeatable; or all, or none; default: all"},
                    list_into(config.share_with), ',');
+  options.add_list({"--allow-outside", "NAME",
+                    "Device that may get this node's prompts although its engine is a server "
+                    "outside the home; repeatable; or none; default: none"},
+                   list_into(config.allowed_outside), ',');
   options.add_list({"--withhold", "MODEL",
                     "Model of this device that is not offered by name; repeatable; or all, or "
                     "none; default: none"},
@@ -142,6 +146,7 @@ void add_owner_flags(Options& options, daemon::NodeConfig& config) {
 }
 
 Result<void> apply_owner_flags(daemon::NodeConfig& config) {
+  for (std::string& name : config.allowed_outside) { name = std::string(trimmed(name)); }
   for (std::string& name : config.share_with) {
     name = std::string(trimmed(name));
     if (const Result<void> good = check_reader(config, name); !good) { return good; }

@@ -54,8 +54,8 @@ void EngineLink::perform(const node::StartJob& start) {
   }
   // Siblings come from a vote, which occupies the other members too.
   const bool takes_help = chat != nullptr ? chat->sampling.siblings <= 1
-                                          : plain->generations == 1 &&
-                                                plain->request->api_format == openai::ApiFormat::Chat;
+                                          : plain->generations == 1 && plain->request->api_format ==
+                                                                           openai::ApiFormat::Chat;
   if (!takes_help || context.is_background || !find_partners_ ||
       !may_get(context.custody, {prompt::Recipient::Role::Helper}) ||
       !(info_.reads_together || info_.guesses || info_.has_states)) {
@@ -126,11 +126,10 @@ void EngineLink::tell_ready() {
   const engine::EngineInfo& info = info_;
   const std::uint64_t parameters =
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
-  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
-                               info.selection_mode, !info.gpu.empty(), info.aggregates,
-                               info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
-                               info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_),
-                               info.place});
+  loop_.tell(node::EngineReady{
+      info.model, info.context_tokens, parameters, hashes_.key, info.selection_mode,
+      !info.gpu.empty(), info.aggregates, info.reads_ahead, info.can_think, offered_mebibytes_,
+      info.sees, info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_), info.place});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {

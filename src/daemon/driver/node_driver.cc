@@ -24,9 +24,7 @@ void PeerLinks::close_idle() {
 void PeerLinks::perform(const node::AskPeer& ask) {
   calls_.emplace(ask.call, ask.peer);
   wire::Propose propose = ask.propose;
-  if (engine::keeps_chats(states_folder_)) {
-    propose.custody.asker = prompt::Asker::KeepingMember;
-  }
+  if (engine::keeps_chats(states_folder_)) { propose.custody.asker = prompt::Asker::KeepingMember; }
   clients_.at(ask.peer)->ask(ask.call, propose);
 }
 

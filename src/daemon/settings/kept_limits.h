@@ -23,6 +23,7 @@ struct Limit {
 inline constexpr auto kLimits = std::to_array<Limit>({
     {"--work-for", "all", "work_for"},
     {"--share-with", "all", "share_with"},
+    {"--allow-outside", "none"},
     {"--withhold", "none", "withhold"},
     {"--no-exam", "--exam"},
     {"--exam", "--no-exam"},

@@ -95,6 +95,8 @@ struct NodeConfig {
   std::string work_for;            ///< kWorkForSelf; anything else: it also works for its peers
   /// The names of the devices that may see its prompts, or one of the two words; empty: all.
   std::vector<std::string> share_with;
+  /// The members that may get them although their engine is a server outside the home.
+  std::vector<std::string> allowed_outside;
   std::vector<std::string> withheld;  ///< models that cannot be asked by name, or kWithholdAll
   bool no_exam = false;               ///< it examines neither its own model nor those of its peers
   bool asks_for_exam = false;         ///< the owner has given --exam, now or at an earlier start

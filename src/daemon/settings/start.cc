@@ -39,11 +39,15 @@ Result<std::vector<PeerOption>> read_peers(const NodeConfig& config) {
   return peers;
 }
 
-node::Sharing audience_of(const std::vector<std::string>& share_with) {
-  if (share_with.empty() || share_with.front() == kShareWithAll) { return node::Sharing(); }
-  node::Sharing::Names names(share_with.begin(), share_with.end());
-  names.erase(std::string(kShareWithNone));
-  return node::Sharing(std::move(names));
+node::Sharing sharing_of(const NodeConfig& config) {
+  const auto names_in = [](const std::vector<std::string>& list) {
+    node::Sharing::Names names(list.begin(), list.end());
+    names.erase(std::string(kShareWithNone));
+    return names;
+  };
+  const bool is_for_all = config.share_with.empty() || config.share_with.front() == kShareWithAll;
+  return node::Sharing(is_for_all ? std::nullopt : std::optional(names_in(config.share_with)),
+                       names_in(config.allowed_outside));
 }
 
 std::string name_suffix(std::string_view fingerprint) {
@@ -128,7 +132,8 @@ node::Setup core_setup(const NodeConfig& config, const StartPlan& plan, std::str
   setup.slots = config.slots;
   setup.seed = plan.seed;
   setup.own_work_only = config.work_for == kWorkForSelf;
-  setup.sharing = audience_of(config.share_with);
+  setup.sharing = sharing_of(config);
+  setup.asks_for_exam = config.asks_for_exam;
   setup.takes_exams = !config.no_exam;
   // A node without peers has nothing to choose, and no list of members that shows the results.
   const bool can_have_peers = config.cluster.enabled || !plan.peers.empty();
