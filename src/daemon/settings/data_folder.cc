@@ -377,8 +377,10 @@ Result<void> DataFolder::forget_cluster() {
   const std::string states = path() + engine::kStatesFolder;
   const prompt::Source theirs = prompt::source_of(prompt::kOfMembers);
   if (auto erased = engine::erase_states(states, theirs); !erased) { return erased; }
-  if (LastStart last = last_start_in(path()); std::exchange(last.leaves_choice, std::nullopt)) {
-    if (auto saved = save_last_start(last); !saved) { return saved; }  // it was for this cluster
+  LastStart last = last_start_in(path());  // its consents were for this cluster
+  const bool allows_outside = last.limits.values.erase("--allow-outside") > 0;
+  if (std::exchange(last.leaves_choice, std::nullopt) || allows_outside) {
+    if (auto saved = save_last_start(last); !saved) { return saved; }
   }
   return remove({kPhoneFile, kKeyring, kPastKeys, kMembers, kAnswersFile, kNamesFile,
                  kSharedWithFile, kLendFile, "arrangement.json", "erasures"});

@@ -64,7 +64,7 @@ void settle_custody(const Request& request, bool is_chat, const std::string& mod
     if (file.stays_here) { narrow(place.custody, prompt::Audience::Device); }
   }
   if (is_chat && model == "local") { narrow(place.custody, prompt::Audience::Device); }
-  if (!place.may_travel && !plan_named(model, {})) {
+  if (!place.may_travel && !(is_chat && plan_named(model, {}))) {
     narrow(place.custody, prompt::Audience::Model);
   }
 }
