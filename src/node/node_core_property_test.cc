@@ -158,14 +158,14 @@ class Walk {
     plan.aggregator = static_cast<moa::Aggregator>(rng_.below(2));
     plan.trace = static_cast<moa::TraceLevel>(rng_.below(3));
     if (rng_.below(3) == 0) { plan.documents = any_documents(); }
+    if (rng_.below(12) == 0) { plan.custody.audience = prompt::Audience::Device; }
     tell(PromptSubmitted{new_request(), {{conversation_}}, plan});
   }
   std::shared_ptr<const moa::Documents> any_documents() {
     static const std::array files{
         document::test::named("short", {"That is why."}),
         document::test::named("long", {document::test::filler(50) + "That is why."})};
-    return std::make_shared<const moa::Documents>(
-        moa::Documents{{files.at(rng_.below(2))}, rng_.below(4) == 0});
+    return std::make_shared<const moa::Documents>(moa::Documents{{files.at(rng_.below(2))}});
   }
   void plain(std::size_t bytes) { tell(PlainSubmitted{new_request(), {.bytes = bytes}}); }
   void ask() {

@@ -346,7 +346,7 @@ TEST_F(ClusterNodeTest, AnnouncesWhatItLendsAndLacksWithoutAModel) {
   constexpr std::uint64_t kGiB = 1U << 30U;
   ClusterEntered entered = test::entered("attic", 1);
   entered.accepts_bulk = true;
-  start({}, {}, true, entered);
+  start({}, Sharing(), true, entered);
   tell(EngineReady{.model = "small", .on_gpu = true});
   wake_until(now_ + 10s);
   for (const auto word : {membership::kAcceptsBulk, membership::kOwnWorkOnly, membership::kOnGpu}) {
@@ -437,7 +437,7 @@ TEST_F(ClusterNodeTest, AMemberThatWorksOnlyForItselfIsNoPeer) {
 }
 
 TEST_F(ClusterNodeTest, ANodeThatWorksOnlyForItselfSaysSoAndRefusesEveryKindOfWork) {
-  start({}, {}, true);
+  start({}, Sharing(), true);
   EXPECT_TRUE(announced().has_feature(membership::kOwnWorkOnly));
   for (int kind = 0; kind < 3; ++kind) {
     wire::Propose propose{.prompt = {conversation_}, .time_left = 60s};

@@ -25,6 +25,7 @@ function keyFlags(t) {
 }
 
 async function call(node, method, path, body, headers = {}) {
+  headers = { 'Content-Type': 'application/json', ...headers };
   const response = await fetch(node.url + path, { method, headers, body: JSON.stringify(body) });
   return { status: response.status, ...(await response.json()) };
 }
@@ -207,7 +208,8 @@ async function cloudOllama(t) {
     let body = '';
     for await (const part of request) body += part;
     if (request.url === '/api/chat') got.push(body);
-    response.writeHead(replies[request.url] ? 200 : 404, { 'Content-Type': 'application/json' });
+    const type = request.url === '/api/chat' ? 'application/x-ndjson' : 'application/json';
+    response.writeHead(replies[request.url] ? 200 : 404, { 'Content-Type': type });
     response.end(`${JSON.stringify(replies[request.url] ?? {})}\n`);
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));

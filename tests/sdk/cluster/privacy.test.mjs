@@ -114,6 +114,7 @@ const features = {
   states: {
     desk: (t) => ['--model', llama(t), ...always, '--guesser', 'off'],
     pi: (t) => ['--model', llama(t), ...always, '--guesser', 'off', '--memory', '2G'],
+    lacks: '--work-for self', // pi fetches a state for its own user
     // Pi's own user guesses the text. Only a state from desk could confirm the guess.
     async send({ desk, pi }, secret, way) {
       const text = `${secret} ${story(1, 900)}`;
