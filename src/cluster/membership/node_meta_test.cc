@@ -46,6 +46,7 @@ TEST(NodeMeta, FitsWhateverItsFieldsHold) {
   meta.context_tokens = meta.slots = UINT32_MAX;
   meta.prefill_tokens_per_s = meta.decode_tokens_per_s = UINT32_MAX;
   meta.own_percent = 100;
+  meta.is_outside = true;
   const Stamp stamp{UINT32_MAX, *gossip::Endpoint::from_bytes(std::string(16, '\x88'), 65535)};
   const std::string bytes = encode_node_meta("attic", meta, checksums, stamp);
   EXPECT_LE(bytes.size(), gossip::kMetaBytesMax);
@@ -54,7 +55,8 @@ TEST(NodeMeta, FitsWhateverItsFieldsHold) {
   EXPECT_TRUE(read->genuine);
   EXPECT_EQ(read->meta.peer_url, meta.peer_url);
   EXPECT_EQ(read->stamp, stamp);
-  EXPECT_TRUE(read->meta.model.starts_with(std::string(32, 'x')));
+  EXPECT_TRUE(read->meta.is_outside);
+  EXPECT_TRUE(read->meta.model.starts_with(std::string(24, 'x')));
 }
 
 constexpr std::uint64_t kMiB = 1U << 20U;

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "api/chat/chat_request.h"
+
 namespace murmur::daemon {
 namespace {
 
@@ -44,7 +46,8 @@ class BusyNode : public testing::Test {
   BusyNode() {
     driver_.engine().attach(engine_);
     driver_.engine().on_engine_ready({.model = "tiny", .context_tokens = 512});
-    request_ = driver_.clients().submit_plain({.bytes = 10}, client_);
+    request_ = driver_.clients().submit_plain(
+        {.request = std::make_shared<const openai::PlainRequest>(), .bytes = 10}, client_);
   }
   void generate(std::string text) {
     driver_.engine().on_generated(engine_.started.at(0), {.text = std::move(text), .tokens = 1});

@@ -100,7 +100,8 @@ test("a server's own cache serves no second key, and forget names that server", 
   const { usage } = await call(node, 'POST', '/v1/messages', message, second);
   assert.ok(usage.input_tokens > 900, JSON.stringify(usage));
   assert.equal(await isCached(node, text, { headers: second }), false);
-  const { stdout } = await run(['forget', '--node', node.url], { env: { MURMUR_API_KEY: keys[0] } });
+  const env = { MURMUR_API_KEY: keys[0] };
+  const { stdout } = await run(['forget', '--node', node.url], { env });
   assert.match(stdout, /cannot erase the cache of the server that runs the model of desk/);
 });
 

@@ -51,7 +51,7 @@ function bodyOf(text, { library, ...fields }, { files = [], ...more } = {}) {
 const chat = (node, ...parts) => post(node, '/v1/chat/completions', bodyOf(...parts));
 const file = (filename, bytes) => ({ filename, file_data: Buffer.from(bytes).toString('base64') });
 
-// --- The features. send() carries a secret, and returns the reply, which has `sign` in the control.
+// --- The features. send() carries a secret and returns the reply. The control's has `sign`.
 // Only a feature that cannot do without pi has a `refusal`.
 
 const scripted = (name, answer) => (t) => [
@@ -90,7 +90,7 @@ const features = {
     desk: (t) => ['--model', llama(t), ...always],
     pi: (t) => ['--model', llama(t), ...always, '--guesser', llama(t), '--gpu', 'off'],
     sign: /guessed_by/,
-    encode: (_, secret) => new RegExp([...secret].join('[^]{5}')), // each after its token and length
+    encode: (_, secret) => new RegExp([...secret].join('[^]{5}')), // after its token and length
     send: ({ desk }, secret, way) => chat(desk, `Tell of ${secret}.`, way, letters),
   },
   'reading together': {
@@ -220,7 +220,7 @@ const filesIn = (folder) =>
     .map((name) => join(folder, name))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 const isOnDisk = (node, secret) =>
-  filesIn(node.data).some((path) => statSync(path).size < 5e6 && readFileSync(path).includes(secret));
+  filesIn(node.data).some((it) => statSync(it).size < 5e6 && readFileSync(it).includes(secret));
 
 /** Text also travels as pictures and as a model's numbers, which are far larger than any order. */
 function carries(bytes, secret, encoded = secret) {

@@ -158,7 +158,7 @@ test('a split model goes on after it was asked for a title', async (t) => {
   const head = await up(t, bigModel(t), flags);
   await lender(t, 'attic', head, '130M');
   assert.ok((await standing(head)).attic > 0);
-  const chat = new Chat('', { model: 'big', temperature: 0 }); // this model has two tokens for a letter
+  const chat = new Chat('', { model: 'big', temperature: 0 }); // it has two tokens for a letter
   await chat.ask(head, story(1, 300));
   await new Chat('', { model: 'big' }).ask(head, 'Write a title.');
   const turn = await chat.probe(head, 'And then?');
