@@ -20,6 +20,7 @@
 #include "api/chat/chat_request.h"
 #include "api/embeddings/embeddings.h"
 #include "base/failure.h"
+#include "base/hash.h"
 #include "base/say.h"
 #include "engine/engine_job.h"
 #include "engine/engine_queries.h"
@@ -430,6 +431,24 @@ class EngineJobs::Impl {
     }
   }
 
+  /// The first hash includes what a template puts before the messages.
+  static std::vector<std::uint64_t> hashes_of_messages(std::string_view json) {
+    openai::RequestBody body(json);
+    const openai::Field& root = body.root();
+    const openai::Field list = root.child(root.child("input").exists() ? "input" : "messages");
+    TraceHash hash;
+    for (const char* const name : {"tools", "system", "instructions"}) {
+      if (root.child(name).exists()) { hash.add(root.child(name).json()); }
+    }
+    std::vector<std::uint64_t> hashes;
+    if (!list.is_list()) { return hashes; }
+    for (const openai::Field& it : list.items(list.size())) {
+      hash.add(it.json());
+      hashes.push_back(hash.value());
+    }
+    return hashes;
+  }
+
   /// Tells the bundled engine whose job it is. Keeps the owners apart in another server's cache, as
   /// far as that server has a field for it.
   void add_context(const Job& job, net::HttpRequest& request) {
@@ -441,7 +460,7 @@ class EngineJobs::Impl {
         const std::string salt = '"' + std::to_string(custody.owner) + '"';
         request.body = openai::MemberEdit().set("cache_salt", salt).apply(request.body);
       } else if (kind == openai::ServerKind::Llama && !is_whole(*job.generation) &&
-                 !foreign_cache_.admit(custody)) {
+                 !foreign_cache_.admit(custody, hashes_of_messages(request.body))) {
         request.body = openai::MemberEdit().set("cache_prompt", "false").apply(request.body);
       }
     }

@@ -197,7 +197,9 @@ void NodeCore::on(Instant now, const ProposalAsked& input, Effects& out) {
   if (draining_) { return fail(input.request, kDraining, out); }
   const wire::Propose& propose = input.propose;
   if (propose.is_spare && !(takes_exams_ && may_examine_own_model(parts()))) {
-    return fail(input.request, {FailureKind::EngineUnavailable, "it takes no exam"}, out);
+    const char* const why =
+        takes_exams_ ? "its outside server needs --exam" : "it runs with --no-exam";
+    return fail(input.request, {FailureKind::EngineUnavailable, why}, out);
   }
   if (is_refused(input.request, propose.custody, out)) { return; }
   prompt::ChatGeneration chat{propose.prompt, propose.sampling, propose.form};

@@ -57,7 +57,9 @@ std::optional<Failure> refusal_at(const prompt::ModelPlace& place, const std::st
                                   const prompt::Custody& text) {
   using enum prompt::Recipient::Role;
   if (place.is_outside && !may_get(text, {OutsideServer})) {
-    return Failure{FailureKind::EngineUnavailable, say("outside_needs_consent")};
+    return text.asker == prompt::Asker::Own
+               ? Failure{FailureKind::BadRequest, say("private_but_outside", model)}
+               : Failure{FailureKind::EngineUnavailable, say("outside_needs_consent")};
   }
   std::vector<Sentence> barred;
   for (const std::string& it : place.lenders) {

@@ -1,6 +1,6 @@
 // Where this build differs from a release on purpose. `facts` matches "PROBE: FACT" for the facts
 // that are gone, and `words` are in a section of CHANGELOG.md whose heading names the release.
-export const differences = [
+const ofFirst = [
   { part: 'help', facts: /: --(peer-)?port=841[12]$/, words: '`--peer-port`' },
   { part: 'help', facts: /: --url=http:\/\/127\.0\.0\.1:8411$/, words: '`--node` defaults' },
   { part: 'help', facts: /^murmur (demo|eval) --help: --nodes=4$/, words: '`--nodes 4`' },
@@ -9,3 +9,12 @@ export const differences = [
   { part: 'engineRoutes', facts: /^POST \S+ \((echo|suffix)\)/, words: '`echo` and `suffix`' },
   { part: 'engineRoutes', facts: /: event=response\.completed$/, words: '`response.incomplete`' },
 ].map((difference) => ({ release: '05948b8', ...difference }));
+
+const ofDeletions = ['e9b1048e', 'fb60c898', 'c13eabf5', '50c2586a', '7efe4820'].map((release) => ({
+  release,
+  part: 'routes',
+  facts: /^DELETE .*: \.murmur\.remains(_coded)?\[\]/,
+  words: '`murmur.remains` may now be empty',
+}));
+
+export const differences = [...ofFirst, ...ofDeletions];

@@ -36,7 +36,13 @@ for (const part of Object.keys(parts)) {
 test('the changelog explains every difference', () => {
   const page = readFileSync(join(here, '../../CHANGELOG.md'), 'utf8');
   for (const { release, words } of differences) {
-    const sections = page.split(/^#+ /m).filter((it) => it.split('\n')[0].includes(release));
+    const concerns = (heading) =>
+      releases.some(
+        (it, index) =>
+          heading.includes(it) &&
+          (it === release || (heading.includes('earlier') && index > releases.indexOf(release))),
+      );
+    const sections = page.split(/^#+ /m).filter((it) => concerns(it.split('\n')[0]));
     assert.ok(sections.join('').includes(words), `no section on ${release} mentions ${words}`);
   }
 });

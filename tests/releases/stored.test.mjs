@@ -1,7 +1,7 @@
 // What a release stored opens whole: this build opens copies of the files that each one wrote.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ended, upload } from '../sdk/support/batch_api.mjs';
@@ -91,6 +91,8 @@ async function dataFolders(t, release) {
 async function ownersFolders(t, release) {
   const program = withCopies(t, release, 'owners');
   const said = readJson(recorded(release, 'owners', 'said.json'));
+  const kept = join(program.home, 'owners', 'desk', 'states', 'kept');
+  if (said.keepsChats) mkdirSync(kept, { recursive: true }); // git has no empty folders
   const models = pupils(program);
   const start = (at) => {
     const { name, gossipPort } = household[at];

@@ -80,7 +80,7 @@ const aboutNames = [
   'audience_key_changed',
 ];
 const isMember = (name: string) =>
-  ['node', 'writer', 'successor', 'head', 'members'].includes(name);
+  ['node', 'writer', 'successor', 'head', 'members', 'devices', 'lenders'].includes(name);
 
 /** Returns the node's English, with the names for people of its members. */
 function renamed({ id: code, values = {}, text }: Coded, nameOf: Wording['nameOf']): string {

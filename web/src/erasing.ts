@@ -1,5 +1,5 @@
 // Deletes on the node what the user has deleted or removed here, and tries until that is done.
-import { computed, effect, signal } from '@preact/signals';
+import { computed, effect } from '@preact/signals';
 import { chats, removed, storedChats } from './chats.ts';
 import { NodeError } from './coded.ts';
 import { isLost } from './devices/cluster.ts';
@@ -8,13 +8,8 @@ import { filesOf, isLibrary } from './documents/files.ts';
 import { sweep } from './documents/kept.ts';
 import { abandonedUploads } from './documents/uploads.ts';
 import { forgetChat, forgetDocument } from './node.ts';
+import { noteRemains } from './remains.tsx';
 import { dropTrace, noteTrace, type Trace, traces } from './traces.ts';
-
-/** The members that a deletion has not reached. They erase it when they are back. */
-export const unreached = signal<string[]>([]);
-export function noteUnreached(names: string[]) {
-  if (names.length) unreached.value = [...new Set([...unreached.value, ...names])];
-}
 
 const unsentFiles = () =>
   attachments.all().flatMap((all) => all.flatMap((it) => it.accepted?.file.id ?? []));
@@ -55,7 +50,7 @@ async function wantedFiles(): Promise<Set<string>> {
 /** Returns whether the node is done with it. An error such as 404 says that it has nothing left. */
 async function erase({ kind, id }: Trace): Promise<boolean> {
   try {
-    noteUnreached(await (kind === 'chats' ? forgetChat(id) : forgetDocument(id)));
+    noteRemains(await (kind === 'chats' ? forgetChat(id) : forgetDocument(id)));
     return true;
   } catch (error) {
     return error instanceof NodeError && !error.mayPass && error.status !== 401;

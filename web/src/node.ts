@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { createParser } from 'eventsource-parser';
 import type { Batch, Order } from './batches/batch.ts';
-import { type Coded, type ErrorBody, type Failure, failureOf, NodeError } from './coded.ts';
+import { type Coded, type ErrorBody, type Failure, failureOf, NodeError, paired } from './coded.ts';
 
 const keptKey = 'murmur.key';
 /** Why the page asks for a key; undefined: it needs none. */
@@ -191,11 +191,12 @@ export const addToLibrary = (query: Record<string, string>, bytes: Blob) =>
 export const makeLibraryPrivate = (name: string) =>
   request(libraryPath({ name, local: 'true' }), { method: 'POST' });
 
-/** Deletes something, even if the page closes. Returns the members that it has not reached. */
-async function erase(path: string): Promise<string[]> {
+/** Deletes something, even if the page closes. Returns where it remains. */
+async function erase(path: string): Promise<Coded[]> {
   const response = await request(path, { method: 'DELETE', keepalive: true });
-  const { murmur } = (await response.json()) as { murmur?: { unreached?: string[] } };
-  return murmur?.unreached ?? [];
+  type Remains = { remains?: string[]; remains_coded?: Coded[] };
+  const { murmur } = (await response.json()) as { murmur?: Remains };
+  return paired(murmur?.remains ?? [], murmur?.remains_coded);
 }
 
 /** Removes one file, or else the whole library. */
@@ -376,10 +377,11 @@ export const cancelBatch = (id: string) => post(`${batchPath(id)}/cancel`, {}) a
 
 /** Deletes a batch, and its file of request lines if the page or the command has uploaded that. */
 export async function deleteBatch({ id, input_file_id: file, metadata, murmur }: Batch) {
-  await request(batchPath(id), { method: 'DELETE' });
+  const remains = await erase(batchPath(id));
   if (!isListed) keepOwnBatches((ids) => ids.filter((it) => it !== id));
   if (!murmur.task && Object.keys(metadata ?? {}).some((key) => key.startsWith('murmur')))
     await request(filePath(file), { method: 'DELETE' }).catch(() => undefined); // it may be gone
+  return remains;
 }
 
 /** Requests a batch's results so far, in the order and format of its input. */

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 #include "base/big_endian.h"
 #include "base/encoding.h"
@@ -9,6 +10,8 @@
 #include "base/numbers.h"
 
 namespace murmur::prompt {
+
+Source source_of_chat(std::string_view id) { return source_of("chat " + std::string(id)); }
 
 Source source_of(std::string_view id) {
   TraceHash hash;
@@ -52,8 +55,9 @@ Sources Sources::from_text(std::string_view text) {
 
 bool may_get(const Custody& text, const Recipient& to) {
   using enum Recipient::Role;
-  // The owner of this device has made that server its model.
-  if (to.role == OutsideServer) { return text.asker == Asker::Own || text.may_leave_home; }
+  if (to.role == OutsideServer) {  // the owner of this device has made that server its model
+    return text.audience != Audience::Device && (text.asker == Asker::Own || text.may_leave_home);
+  }
   const Audience needed = to.role == Lender   ? Audience::Model
                           : to.role == Member ? Audience::Members
                                               : Audience::Helpers;
@@ -67,13 +71,32 @@ bool may_match(const Custody& earlier, const Custody& request) {
   return is_households || earlier.owner == request.owner;
 }
 
-bool OpenCache::admit(const Custody& request) {
-  const bool is_safe = !has_several_owners_ && (!walled_ || may_match(*walled_, request));
-  if (!may_match(request, {})) {
-    has_several_owners_ = !is_safe;
-    walled_ = request;
+bool OpenCache::admit(const Custody& request, std::vector<std::uint64_t> messages) {
+  constexpr std::size_t kTextsMax = 1000;
+  std::size_t allowed = 0;    // messages that it has in common with a text that it may match
+  std::size_t forbidden = 0;  // messages in which it can have anything in common with another
+  for (const Text& it : texts_) {
+    const auto equal = static_cast<std::size_t>(std::ranges::mismatch(it.messages, messages).in1 -
+                                                it.messages.begin());
+    if (may_match(it.custody, request)) {
+      allowed = std::max(allowed, equal);
+    } else {
+      // The server may have dropped a key's own text, and would then match another key's.
+      const bool is_strict = it.custody.has_key || request.has_key || it.messages.empty();
+      forbidden = std::max(forbidden, is_strict ? SIZE_MAX : equal + 1);
+    }
   }
-  return is_safe;
+  std::erase_if(texts_, [&](const Text& it) {
+    return it.custody == request && !it.messages.empty() &&
+           std::ranges::mismatch(it.messages, messages).in1 == it.messages.end();  // it continues
+  });
+  if (texts_.size() == kTextsMax) {  // nobody can make it forget a text behind a wall
+    const auto open = std::ranges::find_if(
+        texts_, [&](const Text& it) { return may_match(it.custody, request); });
+    texts_.erase(open == texts_.end() ? texts_.begin() : open);
+  }
+  texts_.push_back({request, std::move(messages)});
+  return forbidden <= allowed;
 }
 
 }  // namespace murmur::prompt

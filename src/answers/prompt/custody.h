@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,8 @@ enum class Asker : std::uint8_t { Own, Member, KeepingMember };
 /// Stands for something that can be deleted, such as a chat or a file, equally on all nodes.
 using Source = std::uint32_t;
 [[nodiscard]] Source source_of(std::string_view id);
+/// A client chooses a chat's id, so that must not stand for anything else.
+[[nodiscard]] Source source_of_chat(std::string_view id);
 // These ids stand for all texts of other devices, and for all lines of batches.
 inline constexpr std::string_view kOfMembers = "members";
 inline constexpr std::string_view kOfBatches = "batches";
@@ -80,12 +83,16 @@ struct Recipient {
 /// Guards a prompt cache that has no walls, such as that of another program's server.
 class OpenCache {
  public:
-  /// Notes that the cache gets this text, and returns whether it may match any that it has.
-  [[nodiscard]] bool admit(const Custody& request);
+  /// Notes that the cache gets a text, given as the hashes of its messages, if it has any. Returns
+  /// whether the best match is one that it may have.
+  [[nodiscard]] bool admit(const Custody& request, std::vector<std::uint64_t> messages);
 
  private:
-  std::optional<Custody> walled_;  // the first text that not everybody may match
-  bool has_several_owners_ = false;
+  struct Text {
+    Custody custody;
+    std::vector<std::uint64_t> messages;
+  };
+  std::deque<Text> texts_;  // the latest
 };
 
 /// The places beyond its own device where a model's texts are computed.

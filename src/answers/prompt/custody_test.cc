@@ -40,6 +40,7 @@ TEST(Custody, BothDevicesOwnersMustAllowARecipient) {
 TEST(Custody, AnOutsideServerGetsAnotherDevicesTextOnlyWithConsent) {
   const Recipient server{Recipient::Role::OutsideServer};
   EXPECT_TRUE(may_get({.asker = Asker::Own}, server));
+  EXPECT_FALSE(may_get({.audience = Audience::Device, .asker = Asker::Own}, server));
   EXPECT_FALSE(may_get({.audience = Audience::Helpers, .asker = Asker::Member}, server));
   EXPECT_TRUE(may_get({.asker = Asker::KeepingMember, .may_leave_home = true}, server));
 }
@@ -56,17 +57,29 @@ TEST(Custody, KeysHaveWallsAndAHouseholdHasNoneExceptAroundPrivateChats) {
   EXPECT_FALSE(may_match(of_household(1, Audience::Device), of_household(0)));
 }
 
-TEST(OpenCache, ServesOnlyRequestsThatMayMatchAllThatItHas) {
+TEST(OpenCache, ServesAHouseholdsChatOnlyAsFarAsItDiffersFromAPrivateOne) {
   OpenCache cache;
-  EXPECT_TRUE(cache.admit(of_household(1)));
-  EXPECT_TRUE(cache.admit(of_household(2)));
-  EXPECT_TRUE(cache.admit(of_household(1, Audience::Device)));
-  EXPECT_TRUE(cache.admit(of_household(1)));
-  EXPECT_FALSE(cache.admit(of_household(2)));
-  EXPECT_TRUE(cache.admit(of_household(1, Audience::Device)));
-  EXPECT_FALSE(cache.admit(of_key(3)));
-  EXPECT_FALSE(cache.admit(of_key(3)));
-  EXPECT_FALSE(cache.admit(of_household(1)));
+  const Custody secret = of_household(1, Audience::Device);
+  EXPECT_TRUE(cache.admit(of_household(2), {10}));
+  EXPECT_TRUE(cache.admit(secret, {20, 21}));
+  EXPECT_TRUE(cache.admit(secret, {20, 21, 22}));
+  EXPECT_TRUE(cache.admit(of_household(3), {10, 11}));
+  EXPECT_FALSE(cache.admit(of_household(2), {30}));  // it might begin like 20
+  EXPECT_TRUE(cache.admit(of_household(2), {30, 31}));
+  EXPECT_FALSE(cache.admit(of_household(2), {20}));
+  EXPECT_FALSE(cache.admit(of_household(2), {20, 41}));  // it might go on like 21
+  EXPECT_TRUE(cache.admit(of_household(2), {20, 41, 42}));
+  EXPECT_FALSE(cache.admit(of_household(2), {}));
+}
+
+TEST(OpenCache, ServesNobodyOnceTwoKeysHaveUsedIt) {
+  OpenCache cache;
+  EXPECT_TRUE(cache.admit(of_key(1), {10}));
+  EXPECT_TRUE(cache.admit(of_key(1), {20}));
+  EXPECT_FALSE(cache.admit(of_key(2), {30}));
+  EXPECT_FALSE(cache.admit(of_key(2), {30, 31}));
+  for (std::uint64_t i = 100; i < 2000; ++i) { ASSERT_FALSE(cache.admit(of_key(2), {i})); }
+  EXPECT_FALSE(cache.admit(of_household(1), {10}));
 }
 
 TEST(Sources, HaveAllThatWereAddedAndHardlyAnyOther) {

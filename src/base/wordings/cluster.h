@@ -183,6 +183,9 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"private_but_split", "this question is private, but {model} is split over other devices, "
                           "which could read it: {lenders}; ask with --plan auto or by the model's "
                           "name if they may, or use a model that fits on this device"},
+    {"private_but_outside", "this question is private, but {model} runs on a server outside the "
+                            "home; ask with --plan auto or by the model's name if that server may "
+                            "read it, or use a model on this device"},
     {"lender_not_shared_with", "its model is split over {lenders}, which --share-with excludes"},
     {"outside_needs_consent", "its engine is a server outside the home, which needs the asking "
                               "device's --allow-outside"},

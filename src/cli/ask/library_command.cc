@@ -105,6 +105,7 @@ class LibraryUpdate {
       done = update(found.files[i], folder);
     }
     if (done && sent_ + unchanged_ == 0) { done = AskFailure{"none of the files can be read"}; }
+    std::string remains;
     // A folder that could not be opened is not empty.
     for (auto stale = stamps_.begin(); done && stale != stamps_.end(); ++stale) {
       std::error_code error;
@@ -115,12 +116,14 @@ class LibraryUpdate {
                    node_));
       if (removed) {
         ++removed_;
+        remains = remains_in(*removed);
       } else {
         done = removed.error();
       }
     }
     progress_.end();
     if (here_.interrupt.raised()) { return killed_by(here_.interrupt.signal()); }
+    here_.output.write(remains);
     if (!done) { return report("library", done.error()); }
 
     here_.output.write(
@@ -267,7 +270,8 @@ int library_command(const CommandLine& line) {
   const auto removed =
       fetch_for("library", library.node, {.method = "DELETE", .target = library_target(words[1])});
   if (!removed) { return removed.error(); }
-  Output(platform::kOutput).write(printable(words[1]) + " is removed; the folder is untouched\n");
+  Output(platform::kOutput)
+      .write(printable(words[1]) + " is removed; the folder is untouched\n" + remains_in(*removed));
   return kDone;
 }
 

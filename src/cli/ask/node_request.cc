@@ -17,6 +17,7 @@
 #include "base/text.h"
 #include "cli/options/options.h"
 #include "cli/terminal/command_context.h"
+#include "cli/terminal/layout.h"
 #include "daemon/settings/data_folder.h"
 #include "daemon/settings/node_config.h"
 #include "models/names.h"
@@ -91,6 +92,16 @@ Result<std::string, int> fetch_for(const std::string& command, const NodeFlags& 
   if (here.interrupt.raised()) { return killed_by(here.interrupt.signal()); }
   if (!json) { return report(command, json.error()); }
   return *std::move(json);
+}
+
+std::string remains_in(std::string_view json) {
+  openai::JsonReader reader(json, {});
+  const openai::Field remains = reader.root()["murmur"]["remains"];
+  std::string lines;
+  for (const openai::Field& it : remains.items(remains.size())) {
+    lines += one_line(it.text().value_or("")) + "\n";
+  }
+  return lines;
 }
 
 int report(const std::string& command, const AskFailure& failure) {

@@ -44,6 +44,9 @@ void pause(AskPlace place, Duration time);
 [[nodiscard]] Result<std::string, int> fetch_for(const std::string& command, const NodeFlags& flags,
                                                  net::HttpRequest request);
 
+/// Returns a line for each place where the answer to a deletion says that the text remains.
+[[nodiscard]] std::string remains_in(std::string_view json);
+
 /// Prints why there is no answer, and what to do if there is no node. Returns the exit code.
 [[nodiscard]] int report(const std::string& command, const AskFailure& failure);
 

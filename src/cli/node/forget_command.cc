@@ -2,12 +2,10 @@
 #include <string>
 #include <vector>
 
-#include "api/json/json_reader.h"
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
 #include "cli/options/options.h"
-#include "cli/terminal/layout.h"
 #include "cli/terminal/output.h"
 #include "engine/state_folder.h"
 #include "platform/file.h"
@@ -20,11 +18,7 @@ namespace {
 int erase_through(const NodeFlags& flags) {
   const auto done = fetch_for("forget", flags, owner_post("/murmur/chats", R"({"erase":true})"));
   if (!done) { return done.error(); }
-  openai::JsonReader reader(*done, {});
-  const openai::Field remains = reader.root()["murmur"]["remains"];
-  for (const openai::Field& it : remains.items(remains.size())) {
-    Output(platform::kOutput).write(one_line(it.text().value_or("")) + "\n");
-  }
+  Output(platform::kOutput).write(remains_in(*done));
   return kDone;
 }
 

@@ -260,6 +260,7 @@ prompt::GenerationEnd ProposalReader::proposal_end(Duration since_asked) const {
     // Not a murmur node: use what was measured here.
     const Duration ttft = first_text_.value_or(since_asked);
     end.usage = usage_.value_or(prompt::Usage{.completion_tokens = pieces_});
+    if (is_keyed_) { end.usage.cached_tokens = 0; }
     end.timings = {.ttft = ttft, .service_time = since_asked, .decode_time = since_asked - ttft};
   }
   end.finish = *finish_;

@@ -89,7 +89,8 @@ class ProposalReader {
   explicit ProposalReader(std::string model_asked, const wire::Propose& propose = {})
       : model_(std::move(model_asked)),
         formed_(propose.form != nullptr),
-        is_answer_(propose.is_answer) {}
+        is_answer_(propose.is_answer),
+        is_keyed_(propose.custody.has_key) {}
 
   /// Returns what this event adds to the proposal, if anything. If the proposal is an answer
   /// (wire::Propose::is_answer), this may be thoughts, or nothing but a sign of work.
@@ -106,6 +107,7 @@ class ProposalReader {
   std::string model_;
   bool formed_;  // so the events themselves are needed
   bool is_answer_;
+  bool is_keyed_;  // so another program's count of cached tokens could tell of another key's text
   std::optional<prompt::FinishReason> finish_;
   std::optional<prompt::Usage> usage_;
   std::optional<prompt::GenerationEnd> report_;

@@ -54,6 +54,7 @@ asio::awaitable<Response> with_erasure(Response response, DeviceService& device)
   openai::JsonWriter out;
   const openai::MemberWriter member{out.begin_object()};
   member("remains", remains);
+  if (remains.empty()) { out.key("remains_coded").raw("[]"); }
   member("unreached", std::vector<std::string>(unreached.begin(), unreached.end()));
   response.body = openai::MemberEdit().set("murmur", out.end_object().take()).apply(response.body);
   co_return response;

@@ -92,6 +92,7 @@ void DocumentRun::load(std::vector<openai::AttachedFile> files) {
 
 void DocumentRun::attach_to(prompt::ChatGeneration& chat, moa::Plan& plan) {
   if (loader_.documents().empty()) { return; }
+  plan.custody.sources.add(loader_.sources());
   openai::ReadingForm reading = openai::reading_form(chat.form);
   chat.form = reading.form;
   is_plain_text_ = reading.form == nullptr;

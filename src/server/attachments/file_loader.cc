@@ -115,6 +115,7 @@ void FileLoader::on_read(const Result<DocumentService::Stored>& read) {
 bool FileLoader::keep(const DocumentService::Stored& stored) {
   const document::DocumentPtr& document = stored.document;
   openai::AttachedFile& file = files_[next_++];
+  sources_.add(prompt::source_of(stored.id));
   const auto is_equal = [&](const document::Named& known) {
     return known.document == document || (known.document->hash == document->hash &&
                                           known.document->source.text == document->source.text);

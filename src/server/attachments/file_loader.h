@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "answers/prompt/custody.h"
 #include "api/attachments/file_parts.h"
 #include "api/attachments/reading_json.h"
 #include "api/chat/api_error.h"
@@ -53,6 +54,8 @@ class FileLoader {
   /// Returns those of the citations that are from the client's files, and not from its messages.
   [[nodiscard]] std::vector<openai::NativeCitation> locate(
       const std::vector<moa::Citation>& citations) const;
+  /// Returns the documents' ids as uploads, also for files that came with the request.
+  [[nodiscard]] const prompt::Sources& sources() const { return sources_; }
   /// Returns moa::Documents::opening.
   [[nodiscard]] const std::string& opening() const { return opening_; }
   /// Returns sentences for the report.
@@ -87,6 +90,7 @@ class FileLoader {
     std::vector<std::size_t> blocks;
   };
   std::map<std::string, Origin> origins_;  // by the document's name
+  prompt::Sources sources_;
   std::uint64_t tokens_ = 0;
   std::string opening_;
   std::vector<Sentence> notes_;

@@ -181,6 +181,9 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
   plan = openai::with_options(plan, asked->murmur);
   if (!named || place.custody.audience == prompt::Audience::Device) { plan.layers = 0; }
   plan.custody = place.custody;
+  if (asked->murmur.layers == 0U && !place.files.empty()) {
+    narrow(plan.custody, prompt::Audience::Device);
+  }
   if (plan_named(model, {})) { narrow(plan.custody, audience_of(plan, asked->murmur.supervisor)); }
   plan.streams = asked->head.stream;
   plan.wants_thoughts = asked->wants_thoughts;

@@ -21,7 +21,6 @@ void identify(Request& request, const Visitor& visitor, const ServerContext& con
   request.account = request.is_here ? visitor.account : std::nullopt;
   if (needs_key) {
     request.owner = owner_of(request, context.keys);
-    request.has_key = context.keys.shared_owner.empty();
   } else if (!request.account) {
     request.owner = jobs::kGuests;
     request.is_guest = true;

@@ -12,7 +12,7 @@ namespace murmur::http {
 
 struct Visitor;
 
-/// Sets the request's `owner`, `has_key`, `is_guest`, `is_here` and `account`. Drops a guest's
+/// Sets the request's `owner`, `is_guest`, `is_here` and `account`. Drops a guest's
 /// idempotency key if another guest could guess it. Requires that it shows a key if it needs one.
 void identify(Request& request, const Visitor& visitor, const ServerContext& context);
 

@@ -59,17 +59,20 @@ prompt::Custody custody_of(const Request& request, std::string_view fingerprint)
     if (fingerprint.empty()) { custody.may_leave_home = true; }
     if (request.owner.size() != kKeyDigestDigits) { return custody; }
   }
-  custody.has_key = request.owner.size() == kKeyDigestDigits;
   TraceHash owner;
   owner.add(request.owner);
+  if (custody.has_key) { owner.add(custody.owner); }  // the keys of the node that has this key
+  custody.has_key = request.owner.size() == kKeyDigestDigits;
   // Phones share one owner, and so do guests. The chat, or else the program, tells them apart.
   if (!custody.has_key && !request.owner.empty() && !request.owner.starts_with("account-")) {
     owner.add(request.chat.size() >= kUnguessableBytes
                   ? request.chat
                   : std::to_string(request.client.value) + ' ' + request.forwarded_for);
+  } else if (!custody.has_key) {
+    owner.add(request.user_agent + ' ' + request.authorization + request.api_key);  // the program
   }
   custody.owner = owner.value();
-  if (!request.chat.empty()) { custody.sources.add(prompt::source_of(request.chat)); }
+  if (!request.chat.empty()) { custody.sources.add(prompt::source_of_chat(request.chat)); }
   return custody;
 }
 

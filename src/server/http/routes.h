@@ -58,7 +58,6 @@ struct Request {
   prompt::Custody custody = {};  ///< see custody_of()
   bool is_anthropic = false;  ///< has Anthropic-Version
   bool is_forwarded = false;  ///< its head shows that a proxy has passed it on
-  bool has_key = false;       ///< `owner` stands for a key of --api-key-file
   bool is_guest = false;      ///< it has neither a key nor an `account`
   bool is_here = false;       ///< it comes from this machine, and through no proxy
   /// The platform::AccountId of its sender, if it `is_here` and the system tells.

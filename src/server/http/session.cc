@@ -286,8 +286,12 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
       context_->device->measure_speed();
       return {.body = to_json(context_->device->models())};
     case Endpoint::Peers: return {.body = to_json(context_->cluster.view())};
-    case Endpoint::Erase:
-      return deleted_response("chat", printable(request.path.substr(kChatPrefix.size())));
+    case Endpoint::Erase: {
+      const std::string id = printable(request.path.substr(kChatPrefix.size()));
+      Response deleted = deleted_response("chat", id);
+      deleted.erases->sources = {prompt::source_of_chat(id)};
+      return deleted;
+    }
     case Endpoint::Models: return models_response(service.status(), context_->started_s);
     case Endpoint::Model:
       return model_response(service.status(), context_->started_s, request.path);

@@ -224,8 +224,7 @@ class OpenAnswer final : public PendingAnswer {
     request.body = std::move(order.body);
     request.client = order.client;
     request.owner = order.owner;
-    request.chat = std::move(order.chat);
-    request.custody = custody_of(request);
+    request.custody = order.custody.value_or(custody_of(request));
     request.custody.sources.add(prompt::source_of(is_line_ ? prompt::kOfBatches : order.id));
     ChatPlace place{.service = &tap_,
                     .out = outbox_,

@@ -41,7 +41,8 @@ struct AnswerOrder {
   /// Empty: it is interactive work. A request for the local model ignores the members.
   std::optional<moa::Background> background = {};
   ClientId client = {};
-  std::string chat = {};  ///< see Request::chat
+  /// That of the client's request. Empty: the work comes from the store, which knows only `owner`.
+  std::optional<prompt::Custody> custody = {};
   /// The files that take_files() has taken out of the body. Without any, the body may hold some.
   std::vector<openai::AttachedFile> files = {};
   /// If set, the body is answered as it is, and this gets the bytes of its event stream, as they

@@ -144,7 +144,8 @@ Result<BackgroundRequest, Response> read_background(const Request& request,
                  .object = queued_object(empty.body),
                  .keep_seconds = is_stored ? jobs::kKeepSeconds : kUnstoredSeconds,
                  .request_bytes = std::ssize(request.body)},
-      .request = {.body = with_stream("true")}};
+      .request = {.body = with_stream("true")},
+      .custody = request.custody};
   // With a seed, an attempt after a crash can repeat the text that a stream has shown.
   if (asked->stream && !body.root()["seed"].exists()) {
     read.request.seed = 1 + static_cast<std::int64_t>(context.ids.next() >> 34U);

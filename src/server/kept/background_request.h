@@ -25,6 +25,7 @@ namespace murmur::http {
 struct BackgroundRequest {
   jobs::ResponseRecord record;
   jobs::ResponseRequest request;  ///< as each attempt sends it
+  prompt::Custody custody = {};
 };
 
 /// Checks a background request in the same way as an ordinary one, without submitting

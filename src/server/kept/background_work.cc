@@ -69,27 +69,31 @@ std::optional<Response> BackgroundWork::refusal(ClientId client) const {
 void BackgroundWork::accept(BackgroundRequest request, ClientId client, OnAccepted done) {
   accepting_.push_back(client);
   jobs::EventRange events = ResponseLog(request.record.object).hand_out(0);
+  const prompt::Custody custody = request.custody;
   jobs_.store().run(
       jobs::Access::Add,
       [request = std::move(request), events = std::move(events)](jobs::Database& database) {
         return jobs::add_response(database, request.record, request.request, events);
       },
-      [this, client, done = std::move(done)](Result<jobs::ResponseRecord, jobs::Fault> record) {
+      [this, client, custody,
+       done = std::move(done)](Result<jobs::ResponseRecord, jobs::Fault> record) {
         accepting_.erase(std::ranges::find(accepting_, client));
-        if (record) { add(*record, client); }
+        if (record) { add(*record, client, custody); }
         done(std::move(record));
       });
 }
 
 void BackgroundWork::take_up(const jobs::ResponseRecord& record) {
-  if (!record.has_ended) { add(record, client_of_owner(record.owner)); }
+  if (!record.has_ended) { add(record, client_of_owner(record.owner), {}); }
 }
 
-void BackgroundWork::add(const jobs::ResponseRecord& record, ClientId client) {
+void BackgroundWork::add(const jobs::ResponseRecord& record, ClientId client,
+                         std::optional<prompt::Custody> custody) {
   if (open_.contains(record.key)) { return; }
-  open_.emplace(
-      record.key,
-      Job{.record = record, .client = client, .waits_until = Clock::now() + kResponseWaitMax});
+  open_.emplace(record.key, Job{.record = record,
+                                .client = client,
+                                .custody = std::move(custody),
+                                .waits_until = Clock::now() + kResponseWaitMax});
   wake_at(Clock::now());
 }
 
@@ -260,6 +264,7 @@ void BackgroundWork::submit(Job& job, jobs::ResponseRequest request) {
                     .body = std::move(request.body),
                     .id = job.record.id,
                     .client = job.client,
+                    .custody = job.custody,
                     .files = attached_files(std::move(request.files)),
                     .on_events = [this, &job](std::string_view bytes) { on_events(job, bytes); }},
                    [this, &job](const Answered& answered) { on_answered(job, answered); });

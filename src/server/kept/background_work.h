@@ -55,7 +55,8 @@ class BackgroundWork {
   struct Job {
     jobs::ResponseRecord record;
     ClientId client;
-    Clock::time_point waits_until = {};  ///< for room in the queue
+    std::optional<prompt::Custody> custody;  ///< see AnswerOrder
+    Clock::time_point waits_until = {};      ///< for room in the queue
     Clock::time_point start_at = {};
     Clock::time_point write_at = {};
     std::optional<ResponseLog> log = {};  ///< set once it was loaded
@@ -81,7 +82,8 @@ class BackgroundWork {
     std::int64_t starts = 0;                       // likewise
   };
 
-  void add(const jobs::ResponseRecord& record, ClientId client);
+  void add(const jobs::ResponseRecord& record, ClientId client,
+           std::optional<prompt::Custody> custody);
   [[nodiscard]] Job* find(std::int64_t key);
   void load_unfinished();
   /// Makes advance() run at `time`, or earlier.

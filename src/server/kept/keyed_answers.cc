@@ -240,7 +240,7 @@ void KeyedAnswers::start(const Answer& answer, Request request,
        .body = std::move(request.body),
        .id = jobs::new_id(""),
        .client = request.client,
-       .chat = request.chat,
+       .custody = request.custody,
        .files = std::move(files),
        .on_events = [this, weak](std::string_view events) { on_events(weak.lock(), events); }},
       [this, weak](Answered answered) { on_answered(weak.lock(), std::move(answered)); });

@@ -65,7 +65,9 @@ test('a response is polled, streamed and deleted', async (t) => {
   const beyond = eventsOf(node, id, 1000);
   assert.deepEqual([await beyond.done, beyond.events], [undefined, []]);
 
-  assert.deepEqual(await responses.del(id), { id, object: 'response', deleted: true });
+  const { murmur, ...deleted } = await responses.del(id);
+  assert.deepEqual(deleted, { id, object: 'response', deleted: true });
+  assert.match(murmur.remains.join(), /cannot erase the cache of the server/);
   await assert.rejects(responses.retrieve(id), { status: 404 });
   assert.ok(!isOnDisk(node, 'A rare'));
   assert.equal(engine.count, 1);

@@ -84,6 +84,7 @@ test('a household shares its cache, except for private chats', async (t) => {
   assert.equal(await isCached(node, shared, { headers: proxied('10.0.0.7') }), true);
   await chat(node, owners, local());
   assert.equal(await isCached(node, owners, local(proxied('10.0.0.7'))), false);
+  assert.equal(await isCached(node, owners, local({ 'User-Agent': 'another program' })), false);
   assert.equal(await isCached(node, owners, local()), true);
   await chat(node, guests, local(proxied('10.0.0.7')));
   assert.equal(await isCached(node, guests, local(proxied('10.0.0.7'))), true);
@@ -103,6 +104,26 @@ test("a server's own cache serves no second key, and forget names that server", 
   const env = { MURMUR_API_KEY: keys[0] };
   const { stdout } = await run(['forget', '--node', node.url], { env });
   assert.match(stdout, /cannot erase the cache of the server that runs the model of desk/);
+});
+
+test("a private chat does not keep the household from a server's own cache", async (t) => {
+  const { url } = await foreignServer(t, ['--model', llama(t), '--parallel', '1']);
+  const node = await startNode(t, 'desk', ['--engine', url]);
+  const guest = { headers: proxied('10.0.0.7') };
+  await chat(node, story(1, 900), { model: 'local' });
+  assert.equal(await isCached(node, `${story(1, 900)} And?`, guest), false);
+  await chat(node, story(2, 900), guest);
+  assert.equal(await isCached(node, story(2, 900), guest), true);
+});
+
+test('a server named by --peer tells no key what it has cached', async (t) => {
+  const { url } = await foreignServer(t, ['--model', llama(t), '--parallel', '1']);
+  const flags = ['--model', 'none', '--peer', `${url}#llama`];
+  const open = await startNode(t, 'den', flags);
+  const keyed = await startNode(t, 'desk', [...flags, ...keyFlags(t)]);
+  await chat(keyed, story(1, 900), { headers: first });
+  assert.equal(await isCached(keyed, story(1, 900), { headers: second }), false);
+  assert.equal(await isCached(open, story(1, 900)), true);
 });
 
 test('a deletion reaches the member that has read the text, also after it was away', async (t) => {
@@ -130,6 +151,22 @@ test('a deletion reaches the member that has read the text, also after it was aw
     await call(desk, 'DELETE', `/v1/files/${id}`);
     assert.equal(await isCached(desk, inline(story(4, 900))), false);
   });
+  await t.test('a document that was also sent with a question', async () => {
+    const upload = { method: 'POST', body: story(7, 900) };
+    const { id } = await (await fetch(`${desk.url}/murmur/documents?name=a.txt`, upload)).json();
+    await chat(desk, inline(story(7, 900)));
+    assert.equal(await isCached(desk, inline(story(7, 900))), true);
+    await call(desk, 'DELETE', `/murmur/documents?id=${id}`);
+    assert.equal(await isCached(desk, inline(story(7, 900))), false);
+  });
+  await t.test("a chat's response in the background", async () => {
+    const body = { model: 'murmur', input: story(8, 900), max_output_tokens: 1, background: true };
+    const { id } = await call(desk, 'POST', '/v1/responses', body, inChat('slow').headers);
+    const hasEnded = async () => (await call(desk, 'GET', `/v1/responses/${id}`)).usage;
+    await eventually(hasEnded, 'the response ends');
+    await call(desk, 'DELETE', '/murmur/chats/slow');
+    assert.equal(await isCached(desk, story(8, 900)), false);
+  });
   await t.test('a library', async () => {
     const folder = folderOf(t, 'house', { 'a.txt': story(5, 900) });
     const add = () => run(['library', 'add', folder, '--node', desk.url]);
@@ -140,7 +177,8 @@ test('a deletion reaches the member that has read the text, also after it was aw
     await add();
     assert.equal(await isCached(desk, about({ file_id: 'library-house' })), false);
   });
-  await t.test('other chats stay', async () => {
+  await t.test("other chats stay, whatever a chat's id is", async () => {
+    await call(desk, 'DELETE', '/murmur/chats/members');
     assert.equal(await isCached(desk, kept, inChat('kept')), true);
   });
   await t.test('a member that is away is named, and erases when it is back', async () => {
@@ -149,11 +187,13 @@ test('a deletion reaches the member that has read the text, also after it was aw
     const files = stateFiles(attic.data).length;
     const { murmur } = await call(desk, 'DELETE', '/murmur/chats/later');
     assert.deepEqual(murmur.unreached, ['attic']);
+    const removed = await run(['library', 'rm', 'house', '--node', desk.url]);
+    assert.match(removed.stdout, /Not reached: attic/);
     await desk.stop();
     desk = await gossipNode(t, 'desk', ['up'], ['--model', 'none'], desk.data);
     const { stdout } = await run(['keys', 'token', '--data', desk.data]);
     attic = await gossipNode(t, 'attic', ['join', stdout.trim()], reads, attic.data);
-    await eventually(() => stateFiles(attic.data).length === files - 1, 'one state is erased');
+    await eventually(() => stateFiles(attic.data).length === files - 2, 'both are erased');
     await asks(desk, 'attic');
     assert.equal(await isCached(desk, story(6, 900)), false);
     assert.equal(await isCached(desk, kept), true);
@@ -243,7 +283,10 @@ test('a server outside the home needs consent for texts, and its owner for the e
   assert.deepEqual(cloud.got, []);
   assert.equal(await answer(den, { murmur: { wait_for_all: true }, model: 'murmur:moa' }), 'Near.');
   assert.match(cloud.got.join(), /Write a poem/);
-  assert.equal(await answer(laptop, { model: 'local' }), 'Far.');
+  const { error } = await chat(laptop, 'My diary', { model: 'local' });
+  assert.match(error.message, /private, but large-70b runs on a server outside the home/);
+  assert.doesNotMatch(cloud.got.join(), /My diary/);
+  assert.equal(await answer(laptop, { model: 'large-70b' }), 'Far.');
 
   await laptop.stop();
   laptop = await gossipNode(t, 'laptop', ['up'], [...cloud.flags, '--exam'], laptop.data);

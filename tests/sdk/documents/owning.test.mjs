@@ -42,7 +42,7 @@ test('a document belongs to the key that sent it, until that key deletes it', as
   assert.match((await askAbout(ada, id)).choices[0].message.content, /7391/);
 
   const deleted = await (await call(ada, 'DELETE', `id=${id}`)).json();
-  assert.match(deleted.murmur.remains.join(' '), /prompt caches: until/);
+  assert.deepEqual(deleted.murmur, { remains: [], remains_coded: [], unreached: [] });
   await assert.rejects(askAbout(ada, id), { status: 404 });
 });
 

@@ -35,11 +35,11 @@ async function lastSampling(node) {
 }
 
 /** Resolves with the tokens that the last of so many turns had to read. */
-async function talk(node, turns, messages = []) {
+async function talk(node, turns, messages = [], model = 'local') {
   let answer;
   for (let turn = 0; turn < turns; turn += 1) {
     messages.push({ role: 'user', content: `Turn ${messages.length}: and what then?` });
-    answer = await chat(node, '', { messages });
+    answer = await chat(node, '', { messages, model });
     messages.push({ role: 'assistant', content: answer.choices[0].message.content });
   }
   return newTokens(answer);
@@ -259,7 +259,7 @@ test('a split Qwen3.5 reads only the end of a growing chat', async (t) => {
   const head = await gossipNode(t, 'desk', ['up'], flags);
   await lender(t, 'attic', head, '100M');
   assert.ok((await standing(head)).attic > 0);
-  assert.ok((await talk(head, 6)) < 110);
+  assert.ok((await talk(head, 6, [], 'qwen35')) < 110);
 });
 
 test("a peer writes at its file's own temperature, except as in the paper", async (t) => {

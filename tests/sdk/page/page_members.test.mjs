@@ -52,23 +52,28 @@ test('a deletion names the devices that it has not reached', { skip }, async (t)
     await press(page, 'Close');
     await page.locator('.notice').waitFor({ state: 'detached' });
   };
-  node.unreached = ['laptop-0381'];
+  const away = (...devices) => {
+    const text = `Not reached: ${devices.join(', ')}. It erases later.`;
+    const coded = { id: 'remains_on_away', text, values: { devices } };
+    return { remains: [text], remains_coded: [coded] };
+  };
+  node.afterDeletion = away('laptop-0381');
   await chatOf(both, 'One?');
   await press(page, 'Delete: One?');
-  await isTold('has not reached laptop. It erases what it has read when it is back.');
+  await isTold('Not reached: laptop.');
 
-  node.unreached = ['laptop-0381', 'pi-0381'];
+  node.afterDeletion = away('laptop-0381', 'pi-0381');
   await attach(page, notes);
   await press(page, 'Remove notes.txt');
-  await isTold('has not reached laptop and pi. They erase');
+  await isTold('Not reached: laptop, pi.');
 
   const library = { id: 'library-house', name: 'house', files: 1, local: false };
   node.routes['GET /murmur/library'] = () => [200, { data: [library] }];
-  node.routes['DELETE /murmur/library'] = () => [200, { murmur: { unreached: ['pi-0381'] } }];
+  node.routes['DELETE /murmur/library'] = () => [200, { murmur: away('pi-0381') }];
   await reload(page);
   await page.getByText('Libraries').click();
   await press(page, 'Remove house');
-  await isTold('has not reached pi.');
+  await isTold('Not reached: pi.');
 });
 
 test('a question that waits for its files is not sent in another chat', { skip }, async (t) => {

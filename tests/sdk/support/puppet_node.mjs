@@ -84,7 +84,7 @@ export class PuppetNode {
   /** The ids of the chats that were deleted, in order. */
   deletedChats = [];
   /** The members that its deletions do not reach. */
-  unreached = [];
+  afterDeletion = { remains: [] };
   #calls = [];
   /** The newest data of the played events, by name. Without any, the real node sends its own. */
   #events = new Map();
@@ -133,7 +133,7 @@ export class PuppetNode {
     if (request.method === 'DELETE' && /^\/murmur\/(documents$|chats\/)/.test(pathname)) {
       if (searchParams.has('id')) this.documents.delete(searchParams.get('id'));
       else this.deletedChats.push(basename(pathname));
-      return sendJson(response, 200, { deleted: true, murmur: { unreached: this.unreached } });
+      return sendJson(response, 200, { deleted: true, murmur: this.afterDeletion });
     }
     if (pathname === '/murmur/documents')
       return this.#take(searchParams.get('name'), body, response);

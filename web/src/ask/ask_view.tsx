@@ -1,10 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { drop } from '../asking.ts';
 import { begin, chats, current, isFull, open, search, titles } from '../chats.ts';
-import { nameOf } from '../devices/cluster.ts';
 import { Libraries } from '../documents/library.tsx';
-import { unreached } from '../erasing.ts';
-import { listed, words } from '../language.ts';
+import { words } from '../language.ts';
+import { Remains } from '../remains.tsx';
 import { ChatTools } from './chat_tools.tsx';
 import { Composer } from './composer.tsx';
 import { TurnView } from './turn_view.tsx';
@@ -52,20 +51,6 @@ function Chats() {
   );
 }
 
-function Unreached() {
-  const w = words.value;
-  const names = unreached.value.map(nameOf);
-  if (names.length === 0) return null;
-  return (
-    <p class="notice" role="status">
-      {w.unreached(listed(names), names.length === 1)}{' '}
-      <button class="link" onClick={() => (unreached.value = [])}>
-        {w.close}
-      </button>
-    </p>
-  );
-}
-
 export function AskView() {
   const { id, turns } = current.value;
   const end = useRef<HTMLDivElement>(null);
@@ -99,7 +84,7 @@ export function AskView() {
             {words.value.noRoom}
           </p>
         )}
-        <Unreached />
+        <Remains />
         <Composer />
       </main>
     </div>

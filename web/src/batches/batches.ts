@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals';
 import { type Failure, failureOf } from '../coded.ts';
 import { cancelBatch, deleteBatch, listBatches, storageTrouble } from '../node.ts';
+import { noteRemains } from '../remains.tsx';
 import { seen } from '../visible.ts';
 import { type Batch, hasEnded } from './batch.ts';
 
@@ -91,7 +92,7 @@ export async function cancel(id: string) {
 
 export async function remove(id: string) {
   const batch = batches.value?.find((it) => it.id === id);
-  if (batch) await deleteBatch(batch);
+  if (batch) noteRemains(await deleteBatch(batch));
   const at = batches.value?.findIndex((it) => it.id === id) ?? 0;
   change((all) => all.filter((it) => it.id !== id));
   wantsFocus.value = (batches.value?.[at] ?? batches.value?.at(-1))?.id ?? '';

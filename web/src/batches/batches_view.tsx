@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { isLost } from '../devices/cluster.ts';
 import { words } from '../language.ts';
+import { Remains } from '../remains.tsx';
 import { Alert, Why } from '../saying.tsx';
 import {
   batches,
@@ -57,6 +58,7 @@ export function BatchesView() {
     <main class="devices batches" tabIndex={0}>
       <h2>{w.newBatch}</h2>
       <p class="about">{w.aboutBatches}</p>
+      <Remains />
       {diskTrouble.value && (
         <div class="notice" role="alert">
           <Why failure={diskTrouble.value} />

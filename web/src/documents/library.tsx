@@ -2,7 +2,6 @@
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { NodeError } from '../coded.ts';
-import { noteUnreached } from '../erasing.ts';
 import { words } from '../language.ts';
 import {
   addToLibrary,
@@ -12,6 +11,7 @@ import {
   makeLibraryPrivate,
   removeFromLibrary,
 } from '../node.ts';
+import { noteRemains } from '../remains.tsx';
 import { Alert } from '../saying.tsx';
 import { attachLibrary } from './attachments.ts';
 import { libraries } from './texts.ts';
@@ -52,7 +52,7 @@ async function update(chosen: File[], onProgress: (done: number, all: number) =>
       refusals.push(causeOf(error));
     }
   }
-  for (const file of stale.keys()) noteUnreached(await removeFromLibrary(name, file));
+  for (const file of stale.keys()) noteRemains(await removeFromLibrary(name, file));
   return refusals;
 }
 
@@ -78,7 +78,7 @@ function Row({ library, work }: { library: Library; work: (task: Promise<unknown
       <button
         class="quiet"
         aria-label={w.detach(name)}
-        onClick={() => work(removeFromLibrary(name).then(noteUnreached))}
+        onClick={() => work(removeFromLibrary(name).then(noteRemains))}
       >
         ×
       </button>

@@ -72,11 +72,6 @@ export const en = {
   rerankerHint: 'A reranker also finds passages that use other words than your question.',
   readTheRest: 'Read the rest',
   whatRemains: 'Also deletes its files on the node, and what your devices have cached of it.',
-  unreached: (names: string, one: boolean) =>
-    `The deletion has not reached ${names}. ` +
-    (one
-      ? 'It erases what it has read when it is back.'
-      : 'They erase what they have read when they are back.'),
   getReranker: 'Get it in Models',
   hideHint: 'Hide this hint',
   unsure: ' (recognition unsure)',
@@ -159,7 +154,6 @@ export const hant: typeof en = {
   rerankerHint: '重排序模型也能找到用詞和問題不同的段落。',
   readTheRest: '閱讀其餘部分',
   whatRemains: '也會刪除它在節點上的檔案，以及你的裝置為它快取的內容。',
-  unreached: (names) => `刪除還沒有傳達到 ${names}。裝置回來後，就會清除讀過的內容。`,
   getReranker: '到「模型」下載',
   hideHint: '隱藏這個提示',
   unsure: '（辨識沒有把握）',
@@ -239,7 +233,6 @@ export const hans: typeof en = {
   rerankerHint: '重排序模型也能找到用词和问题不同的段落。',
   readTheRest: '阅读其余部分',
   whatRemains: '也会删除它在节点上的文件，以及你的设备为它缓存的内容。',
-  unreached: (names) => `删除还没有传达到 ${names}。设备回来后，就会清除读过的内容。`,
   getReranker: '到“模型”下载',
   hideHint: '隐藏这个提示',
   unsure: '（识别没有把握）',

@@ -130,6 +130,8 @@ export const hant = {
     '{model} 用於文字的向量化或排序，不能撰寫文字；請選擇語言模型',
   private_but_split:
     '這個問題是私密的，但 {model} 分拆在其他裝置上，它們能讀到它：{lenders}；若它們可以看，請用 --plan auto 或模型名稱提問，否則請改用這台裝置放得下的模型',
+  private_but_outside:
+    '這個問題是私密的，但 {model} 在家外的伺服器上執行；若該伺服器可以看，請用 --plan auto 或模型名稱提問，否則請改用這台裝置上的模型',
   lender_not_shared_with: '它的模型分拆在 {lenders} 上，而 --share-with 排除了它們',
   outside_needs_consent: '它的引擎是家外的伺服器，需要提問裝置的 --allow-outside',
   other_protocol: '兩台裝置執行不同版本的 Murmur；請升級較舊的一台，不需要重新配對',
@@ -275,6 +277,8 @@ export const hans: typeof hant = {
     '{model} 用于文本的向量化或排序，不能撰写文字；请选择语言模型',
   private_but_split:
     '这个问题是私密的，但 {model} 拆分在其他设备上，它们能读到它：{lenders}；若它们可以看，请用 --plan auto 或模型名称提问，否则请改用这台设备放得下的模型',
+  private_but_outside:
+    '这个问题是私密的，但 {model} 在家外的服务器上运行；若该服务器可以看，请用 --plan auto 或模型名称提问，否则请改用这台设备上的模型',
   lender_not_shared_with: '它的模型拆分在 {lenders} 上，而 --share-with 排除了它们',
   outside_needs_consent: '它的引擎是家外的服务器，需要提问设备的 --allow-outside',
   other_protocol: '两台设备运行不同版本的 Murmur；请升级较旧的一台，不需要重新配对',
