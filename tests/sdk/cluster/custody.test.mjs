@@ -152,8 +152,8 @@ test('a deletion reaches the member that has read the text, also after it was aw
     assert.equal(await isCached(desk, inline(story(4, 900))), false);
   });
   await t.test('a document that was also sent with a question', async () => {
-    const upload = { method: 'POST', body: story(7, 900) };
-    const { id } = await (await fetch(`${desk.url}/murmur/documents?name=a.txt`, upload)).json();
+    const sent = { method: 'POST', body: Buffer.from(story(7, 900)) };
+    const { id } = await (await fetch(`${desk.url}/murmur/documents?name=a.txt`, sent)).json();
     await chat(desk, inline(story(7, 900)));
     assert.equal(await isCached(desk, inline(story(7, 900))), true);
     await call(desk, 'DELETE', `/murmur/documents?id=${id}`);
