@@ -18,7 +18,7 @@ const get = async (node, path) => (await fetch(node.url + path)).json();
 async function odds(node) {
   const fixed = { grammar: 'root ::= "abcdefg"', max_tokens: 6, logprobs: true, top_logprobs: 1 };
   fixed.chat_template_kwargs = { enable_thinking: false };
-  fixed.model = 'local';
+  fixed.model = (await get(node, '/health')).model; // a split model refuses 'local'
   const reply = await node.client.chat.completions.create(ask('Grüße', fixed));
   return reply.choices[0].logprobs.content.map((it) => it.logprob);
 }

@@ -1,6 +1,7 @@
 """Murmur's split: a head whose `--memory` is too small for the model, and members that lend."""
 
 import contextlib
+import json
 import math
 import pathlib
 import re
@@ -68,4 +69,5 @@ def split(study: Study, lab: Lab) -> Iterator[Service]:
     home.wait_until_loaded(0)
     if (used := len(home.plan()["split"])) != devices:
         raise LabError(f"the model stands on {used} devices, not on {devices}")
-    yield Service(home.head, "local", {"ignore_eos": True})
+    name = json.loads(home.head.api.get("/health")[1])["model"]  # a split model refuses "local"
+    yield Service(home.head, name, {"ignore_eos": True})
