@@ -188,16 +188,16 @@ export async function libraryFiles(name: string) {
 export const addToLibrary = (query: Record<string, string>, bytes: Blob) =>
   send<unknown>(libraryPath(query), bytes, {});
 
-export const makeLibraryPrivate = (name: string) =>
-  request(libraryPath({ name, local: 'true' }), { method: 'POST' });
-
-/** Deletes something, even if the page closes. Returns where it remains. */
-async function erase(path: string): Promise<Coded[]> {
-  const response = await request(path, { method: 'DELETE', keepalive: true });
+/** Erases something, even if the page closes. Returns where it remains. */
+async function erase(path: string, method = 'DELETE'): Promise<Coded[]> {
+  const response = await request(path, { method, keepalive: true });
   type Remains = { remains?: string[]; remains_coded?: Coded[] };
   const { murmur } = (await response.json()) as { murmur?: Remains };
   return paired(murmur?.remains ?? [], murmur?.remains_coded);
 }
+
+export const makeLibraryPrivate = (name: string) =>
+  erase(libraryPath({ name, local: 'true' }), 'POST');
 
 /** Removes one file, or else the whole library. */
 export const removeFromLibrary = (name: string, file = '') => erase(libraryPath({ name, file }));

@@ -67,7 +67,8 @@ int list_libraries(const LibraryOptions& options) {
       return std::to_string(library[name].whole_number(0, UINT64_MAX).value_or(0));
     };
     text += printable(library["name"].text().value_or("")) + ": " + count("files") + " files, " +
-            count("files_with_vectors") + " of them indexed by meaning\n";
+            count("files_with_vectors") + " of them indexed by meaning" +
+            (library["local"].boolean().value_or(false) ? "; private\n" : "\n");
   }
   Output(platform::kOutput)
       .write(text.empty() ? "no libraries; murmur library add FOLDER makes one\n" : text);
@@ -171,12 +172,8 @@ class LibraryUpdate {
     const auto response =
         fetch(here_.place(), client_, with_key({.method = "POST", .target = target}, node_));
     if (!response) { return AskFailure{response.error().message, true}; }
-    // A node of release e9b1048e keeps no folders, and answers 400.
-    if (response->status == 400 && options_.plan == "local") {
-      here_.errors.write(
-          "this node is too old to keep a library local; ask it only with --plan local\n");
-    }
-    if (response->status > 400) { return AskFailure{refusal_text(*response)}; }
+    if (response->status != 200) { return AskFailure{refusal_text(*response)}; }
+    if (!stamps_.empty()) { here_.output.write(remains_in(response->body)); }
     return {};
   }
 

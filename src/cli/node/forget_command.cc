@@ -65,7 +65,9 @@ int forget_command(const CommandLine& line) {
     if (folder.empty() || !platform::status_of(folder + "/keyring.json")) { continue; }
     out.write("The other members were not told: start the node, and repeat this command.\n");
   }
-  out.write("Murmur's prompt cache on this device is erased\n");
+  out.write("Murmur's prompt cache on this device is erased");
+  out.write(asks_other || !own.empty() ? ", and so are its chats on the members that it reached\n"
+                                       : "\n");
   return kDone;
 }
 

@@ -423,8 +423,7 @@ void add_limit_flags(Options& options, daemon::NodeConfig& config, Switches& swi
   options.add_switch("--no-temporary-store", switches.keeps_store, "Keep them over restarts again");
   options.add_switch("--keep-chats", switches.keeps_chats,
                      "From now on, keep what the model has read over restarts, for 30 days, in "
-                     "files that only you can read. A deleted chat stays there until then, or "
-                     "until murmur forget");
+                     "files that only you can read");
   options.add_switch("--no-keep-chats", switches.keeps_no_chats,
                      "Switch that off, and delete those files");
   options.add(

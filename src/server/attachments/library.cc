@@ -235,6 +235,11 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
     return text.size() <= most && printable(text) == text;
   };
   const bool lists = request.method == "GET" || request.method == "HEAD";
+  bool turns_private = request.method == "POST" && is_local;
+  if (turns_private) {
+    const auto was_local = co_await is_local_library(request.owner, name, connection);
+    turns_private = was_local && !*was_local;
+  }
   Response response;
   if (!is_fit(name, kLibraryNameBytesMax) || !is_fit(file, kLibraryPathBytesMax) ||
       (!lists && name.empty()) ||
@@ -260,6 +265,9 @@ asio::awaitable<bool> Libraries::answer(Request request, Connection& connection)
     response = library_error(405, std::string(kLibraryPath) + " takes GET, POST and DELETE only",
                              "method_not_allowed");
     response.allow = "GET, HEAD, POST, DELETE";
+  }
+  if (turns_private && response.status == 200) {  // members may have read it
+    response.erases = EraseOrder{{prompt::source_of(std::string(openai::kLibraryPrefix) + name)}};
   }
   co_return co_await connection.respond(std::move(response));
 }

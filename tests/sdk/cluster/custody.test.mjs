@@ -177,6 +177,17 @@ test('a deletion reaches the member that has read the text, also after it was aw
     await add();
     assert.equal(await isCached(desk, about({ file_id: 'library-house' })), false);
   });
+  await t.test('a library that turns private', async () => {
+    const add = (name, ...flags) =>
+      run(['library', 'add', folder, '--name', name, ...flags, '--node', desk.url]);
+    const folder = folderOf(t, 'notes', { 'a.txt': story(9, 900) });
+    for (const name of ['diary', 'copy']) await add(name);
+    await chat(desk, about({ file_id: 'library-diary' }));
+    await add('diary', '--plan=local');
+    assert.equal(await isCached(desk, about({ file_id: 'library-copy' })), false);
+    const { stdout } = await run(['library', '--node', desk.url]);
+    assert.deepEqual(stdout.match(/^\w+(?=.*private)/gm), ['diary']);
+  });
   await t.test("other chats stay, whatever a chat's id is", async () => {
     await call(desk, 'DELETE', '/murmur/chats/members');
     assert.equal(await isCached(desk, kept, inChat('kept')), true);

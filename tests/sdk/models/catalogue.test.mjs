@@ -44,7 +44,7 @@ const turn = (role, tokens) => ({ role, content: Array.from({ length: tokens }, 
 async function answer(node, messages, more = {}) {
   const reply = await post(node, '/v1/chat/completions', {
     ...{
-      model: 'local',
+      model: node.splitModel ?? 'local', // which a split model refuses
       messages,
       max_tokens: 24,
       temperature: 0,
@@ -185,6 +185,7 @@ for (const [architecture, ...traits] of table.map((it) => it.split(' '))) {
       ]);
       await lender(t, 'cellar', head, '100M');
       assert.ok((await standing(head)).cellar > 0);
+      head.splitModel = (await head.health()).model;
       const messages = [turn('user', 200)];
       const split = await answer(head, messages);
       await assertAlike(split, plain, messages); // a split reads in shorter steps

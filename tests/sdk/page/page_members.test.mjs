@@ -76,6 +76,13 @@ test('a deletion names the devices that it has not reached', { skip }, async (t)
   await isTold('Not reached: pi.');
 });
 
+test('a chat without files can stay on this device', { skip }, async (t) => {
+  const { node, page } = await household(t, [desk(), member('laptop')]);
+  await page.getByRole('checkbox', { name: 'This device only' }).check();
+  await put(page, 'My diary?');
+  assert.equal((await node.asked()).body.model, 'local');
+});
+
 test('a question that waits for its files is not sent in another chat', { skip }, async (t) => {
   const both = await household(t, [desk()]);
   const { node, page } = both;

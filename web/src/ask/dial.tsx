@@ -15,7 +15,7 @@ import {
   strongestJoins,
   takesSamples,
 } from '../asking.ts';
-import { dependsOn, ownName } from '../devices/cluster.ts';
+import { dependsOn, hasOthers, ownName } from '../devices/cluster.ts';
 import { words } from '../language.ts';
 import { type Kind, offeredNames } from '../node.ts';
 import { current } from '../chats.ts';
@@ -29,7 +29,7 @@ function StayHere() {
   const w = words.value;
   const hasPictures =
     [pictures.value, ...current.value.turns.map((it) => it.pictures)].flat().length > 0;
-  if (!hasDocuments.value && !hasPictures && !staysHere.value) return null;
+  if (!hasOthers.value && !hasDocuments.value && !hasPictures && !staysHere.value) return null;
   const obstacle = dependsOn.value && w.notAlone[dependsOn.value](ownName.value);
   return (
     <>

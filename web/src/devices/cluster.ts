@@ -155,6 +155,8 @@ export const devices = computed<Device[]>(() => {
     );
 });
 
+export const hasOthers = computed(() => devices.value.length > 1);
+
 /** What this device's model needs elsewhere, if it does not run on this device alone. */
 export const dependsOn = computed(() => {
   const own = devices.value.find((it) => it.isOwn);

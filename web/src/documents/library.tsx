@@ -37,7 +37,8 @@ async function update(chosen: File[], onProgress: (done: number, all: number) =>
   const pathOf = (file: File) => file.webkitRelativePath.slice(name.length + 1);
   const lost = stale.size - files.filter((it) => stale.get(pathOf(it)) === stampOf(it)).length;
   if (lost > 0 && !confirm(words.value.replacesLibrary(name, lost, stale.size))) return [];
-  if (isPrivate && stale.size > 0) await makeLibraryPrivate(name); // also if no file has changed
+  // It becomes private even if no file has changed.
+  if (isPrivate && stale.size > 0) noteRemains(await makeLibraryPrivate(name));
   const refusals: Cause[] = [];
   for (const [index, file] of files.entries()) {
     onProgress(index, files.length);
@@ -59,7 +60,8 @@ async function update(chosen: File[], onProgress: (done: number, all: number) =>
 function Row({ library, work }: { library: Library; work: (task: Promise<unknown>) => void }) {
   const w = words.value;
   const { name, files, local } = library;
-  const makePrivate = () => confirm(w.staysPrivate(name)) && work(makeLibraryPrivate(name));
+  const makePrivate = () =>
+    confirm(w.staysPrivate(name)) && work(makeLibraryPrivate(name).then(noteRemains));
   return (
     <li>
       <div>

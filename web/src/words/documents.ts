@@ -29,7 +29,7 @@ export const en = {
 
   stayHere: 'This device only',
   stayHereHint: (node: string) =>
-    `${node} reads and answers alone. No other device gets the documents.`,
+    `${node} reads and answers alone. No other device gets the chat or its files.`,
   notAlone: {
     lenders: (node: string) =>
       `The model of ${node} is split over several devices, so ${node} refuses such a question. ` +
@@ -119,7 +119,7 @@ export const hant: typeof en = {
   attachAgain: '重新附加',
 
   stayHere: '只用這台裝置',
-  stayHereHint: (node) => `由 ${node} 獨自閱讀和回答，其他裝置不會收到文件。`,
+  stayHereHint: (node) => `由 ${node} 獨自閱讀和回答，其他裝置不會收到對話和檔案。`,
   notAlone: {
     lenders: (node) => `${node} 的模型分散在多台裝置上，所以它會拒絕這類問題。請選擇它能獨自執行的模型。`,
     server: (node) => `${node} 的模型在你家以外的伺服器上執行，所以它無法獨自回答。`,
@@ -198,7 +198,7 @@ export const hans: typeof en = {
   attachAgain: '重新附加',
 
   stayHere: '只用这台设备',
-  stayHereHint: (node) => `由 ${node} 独自阅读和回答，其他设备不会收到文档。`,
+  stayHereHint: (node) => `由 ${node} 独自阅读和回答，其他设备不会收到对话和文件。`,
   notAlone: {
     lenders: (node) => `${node} 的模型分散在多台设备上，所以它会拒绝这类问题。请选择它能独自运行的模型。`,
     server: (node) => `${node} 的模型在你家以外的服务器上运行，所以它无法独自回答。`,
