@@ -57,6 +57,11 @@ for (const slots of ['1', '2']) {
       assert.equal(await isCached(node, it, { headers: second }), true);
       assert.equal(await isCached(node, it, { headers: first }), true);
     }
+    await chat(node, story(5, 900), { headers: first, model: 'local', id_slot: 0 });
+    const shown = await (await fetch(`${node.url}/slots`, { headers: second })).text();
+    assert.ok(shown.includes('n_ctx') && !shown.includes(story(5, 900).slice(0, 20)), shown);
+    const inSlot = { headers: second, model: 'local', id_slot: 0 };
+    assert.equal(await isCached(node, story(5, 900), inSlot), false);
     // The second answer of a request has a slot of its own.
     await chat(node, story(4, 900), { headers: first, model: 'local', n: Number(slots) });
     assert.equal(await isCached(node, story(4, 900), { headers: second }), false);
@@ -124,6 +129,14 @@ test('a server named by --peer tells no key what it has cached', async (t) => {
   await chat(keyed, story(1, 900), { headers: first });
   assert.equal(await isCached(keyed, story(1, 900), { headers: second }), false);
   assert.equal(await isCached(open, story(1, 900)), true);
+});
+
+test('a node named by --peer keeps the keys of the asking node apart', async (t) => {
+  const attic = await startNode(t, 'attic', ['--model', llama(t), ...always]);
+  const desk = await startNode(t, 'desk', ['--model', 'none', '--peer', attic.url, ...keyFlags(t)]);
+  await chat(desk, story(1, 900), { headers: first });
+  assert.equal(await isCached(desk, story(1, 900), { headers: first }), true);
+  assert.equal(await isCached(desk, story(1, 900), { headers: second }), false);
 });
 
 test('a deletion reaches the member that has read the text, also after it was away', async (t) => {
@@ -235,6 +248,10 @@ test('a split model refuses what a lender must not see, and answers under its na
   }
   const unnamed = await call(head, 'POST', '/v1/completions', { prompt: 'Hi', max_tokens: 1 });
   assert.equal(unnamed.status, 200);
+  const alone = { murmur: { layers: 0 } };
+  const file = { type: 'file', file: { filename: 'a.txt', file_data: btoa('It rained.') } };
+  assert.match((await chat(head, [file], alone)).error.message, /could read it: attic/);
+  assert.equal((await chat(head, 'Hi', alone)).status, 200);
 
   const askThrough = async (name, trusted) => {
     const flags = ['--model', 'none', '--share-with', trusted];
