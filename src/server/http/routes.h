@@ -44,9 +44,9 @@ struct Request {
   ClientId client = {};  ///< see client_of()
   /// Set instead of `body` for an upload to kFilesPath. Valid until the request is answered.
   std::shared_ptr<BodyStream> stream = nullptr;
-  /// Whose work it is; identify() sets it. With keys it is the digest of the key that let it in.
-  /// Without keys it is empty for the node's owner, "account-UID" for another account of this
-  /// machine, and jobs::kGuests for everybody else.
+  /// Names the owner of the request's work; identify() sets it. A request with a key has that key's
+  /// digest. Without keys, the node's owner has an empty name, another account of this machine has
+  /// "account-UID", and everybody else has jobs::kGuests.
   std::string owner = {};
   std::string idempotency_key = {};
   /// Hex digits that name what the request makes, and are the same when it is repeated with its
