@@ -53,6 +53,7 @@ struct EngineInfo {
   bool has_foreign_cache = false;  ///< it keeps prompts where Murmur neither parts nor erases them
   prompt::ModelPlace place = {};
   bool is_elsewhere = false;  ///< by --engine or --rpc, another machine computes for it
+  bool decides_calls = false;  ///< if a chat leaves that open: the model's family is measured
 };
 
 /// A request to an engine that generates nothing, for example for a text's tokens or its

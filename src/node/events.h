@@ -127,6 +127,7 @@ struct EngineReady {
   std::string weights_hash = {};  ///< see membership::NodeMeta
   membership::Guessing guessing = {};
   prompt::ModelPlace place = {};
+  bool decides_calls = false;  ///< if a chat's own `decides_calls` is empty
 };
 /// The engine is gone; the ends of its jobs follow. Two of these in a row mean that a restart
 /// failed too. It may come before any EngineReady.

@@ -53,7 +53,7 @@ class Examiner {
  private:
   struct OpenQuestion {
     moa::ExamQuestion question;
-    moa::Topic topic;
+    moa::Topic topic;  ///< has_tools: it belongs to the part on calls, and has no `question`
     std::uint32_t number = 0;
     std::variant<JobId, CallId> work;
     Instant due;
@@ -73,6 +73,7 @@ class Examiner {
     std::vector<moa::Source> members;
     std::uint64_t recorded = 0;
     std::size_t scripts = 0;
+    bool has_calls_left = false;
 
     friend bool operator==(const Situation&, const Situation&) = default;
   };
@@ -81,6 +82,8 @@ class Examiner {
   void count_questions();
   [[nodiscard]] std::vector<moa::Topic> topics_for(const moa::Source& member) const;
   void ask(Instant now, const moa::Member& member, moa::ThinkingTrial turn, Effects& out);
+  [[nodiscard]] bool has_calls_left() const;
+  void ask_for_calls(Instant now, Effects& out);
   void ask_own_model(Instant now, OpenQuestion open, prompt::ChatGeneration chat, Effects& out);
   void take_back(const OpenQuestion& open, Effects& out);
   void grade(Instant now, NodeId member, const OpenQuestion& open);

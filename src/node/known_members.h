@@ -60,6 +60,9 @@ class KnownMembers {
   void learn_exam(const moa::Source& source, moa::Topic topic, bool is_right, bool ends_round) {
     reliability_.record_exam(source, topic, is_right, ends_round);
   }
+  void learn_call_mark(char mark) { reliability_.record_call_mark(own_source(), mark); }
+  /// Returns the marks of this node's current model in the exam's part on calls.
+  [[nodiscard]] std::string call_marks() const { return reliability_.call_marks(own_source()); }
   /// See RecentAnswers::judge().
   [[nodiscard]] bool learn_verdict(RunId run, std::optional<bool> is_right) {
     return answers_.judge(run, is_right, reliability_);

@@ -89,6 +89,7 @@ class NodeCore {
     return members_.for_background(now, topic);
   }
   [[nodiscard]] const Examiner& examiner() const { return examiner_; }
+  [[nodiscard]] const EngineReady& engine() const { return engine_; }
   /// Returns the load that this node reports to others.
   [[nodiscard]] wire::Load load(Instant now) const;
 

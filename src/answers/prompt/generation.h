@@ -131,6 +131,9 @@ struct ChatGeneration {
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
   Custody custody = {};
   Helpers helpers = {};
+  /// Whether the engine's job decides between acting, looking up and answering before it calls a
+  /// tool. Empty: only if the model's family is measured. The node that has the engine sets it.
+  std::optional<bool> decides_calls = {};
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.

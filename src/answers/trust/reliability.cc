@@ -337,6 +337,10 @@ Score Reliability::exam_of(const Source& source, Topic topic) const {
   return score += value_for(results.open_round, topic);
 }
 
+std::string Reliability::call_marks(const Source& source) const {
+  return value_for(results_, source).call_marks;
+}
+
 std::set<document::Script> Reliability::scripts_examined() const {
   std::set<document::Script> scripts;
   for (const auto& [source, results] : results_) {

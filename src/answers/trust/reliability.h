@@ -30,6 +30,8 @@ class Reliability {
   /// Records an answer in the exam. It counts when its round ends, because the easy questions of a
   /// round come first.
   void record_exam(const Source& source, Topic topic, bool is_right, bool ends_round = true);
+  /// Records the mark of an answer in the exam's part on calls (answers/exam/calls.h).
+  void record_call_mark(const Source& source, char mark) { results_of(source).call_marks += mark; }
   /// Records that a member has written an answer for the user, who may never judge it.
   void record_answer(const Source& source, Topic topic);
   /// Replaces the user's verdict on one answer. Empty: there was none, or there is none any more.
@@ -62,6 +64,7 @@ class Reliability {
   /// count for its model.
   [[nodiscard]] Score exam_of(const Source& source, Topic topic) const;
   [[nodiscard]] std::set<document::Script> scripts_examined() const;
+  [[nodiscard]] std::string call_marks(const Source& source) const;
 
   /// Returns a text that from_text() reads: counts, and who agreed with whom, but no answers.
   [[nodiscard]] std::string to_text() const;
@@ -77,6 +80,7 @@ class Reliability {
     std::map<Topic, Score> verdicts;
     std::map<Topic, Score> since_wrong;  ///< answers that make up for verdicts "wrong"
     std::map<Topic, Score> open_round;   ///< of the exam; never saved
+    std::string call_marks;
   };
   struct Counts {
     std::uint32_t asked = 0;

@@ -27,6 +27,17 @@ struct SkillView {
   friend bool operator==(const SkillView&, const SkillView&) = default;
 };
 
+/// Whether plans help a model to decide on its tool calls, and what the exam has shown of that.
+struct CallHelpView {
+  bool is_on = false;
+  std::string reason;  ///< "exam", or "family" while the exam is open or shows no clear difference
+  std::uint64_t examined = 0;        ///< cases that it has answered both ways
+  std::uint64_t passed = 0;          ///< the right ones among these, with the help
+  std::uint64_t passed_without = 0;  ///< and without it
+
+  friend bool operator==(const CallHelpView&, const CallHelpView&) = default;
+};
+
 /// The part of a split model that one member holds.
 struct ShareView {
   std::string member;  ///< empty: a member that this node does not know
@@ -102,6 +113,7 @@ struct PeerView {
   std::uint64_t gpu_bytes_per_s = 0;
   bool is_outside = false;   ///< its engine is a server outside the home
   std::string upgrade = {};  ///< with another protocol, the older device: "it" or "this"
+  std::optional<CallHelpView> call_help = {};  ///< only of the node itself, if its model has tools
 
   friend bool operator==(const PeerView&, const PeerView&) = default;
 };
