@@ -106,6 +106,10 @@ struct Sampling {
   std::uint32_t siblings = 1;
   /// The client has not chosen the temperature, so an engine may take its model's own sampling.
   bool is_default_temperature = false;
+  /// Whether the engine's job decides between acting, looking up and answering before it calls a
+  /// tool. Empty: only if the model's family is measured. It is not sent to peers: the node that
+  /// has the engine fills it in from its exam, unless the client has asked for a model by name.
+  std::optional<bool> decides_calls = {};
 };
 
 /// Tells a model that can think to do so, for at most `tokens`. Requires no template_fields.
@@ -131,9 +135,6 @@ struct ChatGeneration {
   bool is_background = false;  ///< if cancelled, the engine may drop its prompt to stop sooner
   Custody custody = {};
   Helpers helpers = {};
-  /// Whether the engine's job decides between acting, looking up and answering before it calls a
-  /// tool. Empty: only if the model's family is measured. The node that has the engine sets it.
-  std::optional<bool> decides_calls = {};
 };
 
 /// A client's own request for the local model. Only the API and the engine read it.
