@@ -38,6 +38,10 @@ murmur_find(libmd4c md4c.h md4c)
 find_path(libstb_INCLUDE_DIR stb/stb_image.h HINTS ${MURMUR_LLAMA_CPP_DIR}/vendor
   NO_CMAKE_FIND_ROOT_PATH REQUIRED)
 murmur_find(libstb stb/stb_image.h)
+find_path(valijson_INCLUDE_DIR valijson/validator.hpp  # scripts/setup unpacks it there
+  HINTS ${PROJECT_SOURCE_DIR}/build/valijson/usr/include NO_CMAKE_FIND_ROOT_PATH REQUIRED)
+murmur_find(valijson valijson/validator.hpp)
+target_compile_definitions(valijson INTERFACE VALIJSON_USE_EXCEPTIONS=1)
 if(APPLE AND NOT MURMUR_TARGET_DIR)  # scripts/macos.sh has no package of it
   add_library(libcld2 INTERFACE IMPORTED)
   target_compile_definitions(libcld2 INTERFACE MURMUR_WITHOUT_CLD2)

@@ -289,6 +289,29 @@ check_sum() {  # check_sum TARBALL SHA512
       "expected $2" "received ${sum%% *}"
 }
 
+# --- Valijson ------------------------------------------------------------------------------------
+
+# Debian's headers of Valijson, which apt checks against Debian's signed index. Unpacked and not
+# installed: the package depends on Qt and Poco, for adapters that Murmur does not include.
+fetch_valijson() {
+  local target=$ROOT/build/valijson temp
+  if [[ -d $target ]] || ! command -v apt-get dpkg >/dev/null; then return; fi
+  mkdir -p "$ROOT/build"
+  temp=$(mktemp -d "$ROOT/build/.fetch-XXXXXX")
+  temp_dirs+=("$temp")
+  local apt=(env -C "$temp" apt-get -o APT::Sandbox::User=root)
+  if ! apt-cache show libvalijson-dev &>/dev/null; then # lists of our own need no root
+    mkdir -p "$temp/lists/partial"
+    apt+=(-o "Dir::State::Lists=$temp/lists" -o "Dir::Cache=$temp")
+    run_step apt-lists "Fetching the package lists" "${apt[@]}" update || exit 1
+  fi
+  run_step valijson-fetch "Fetching Debian's Valijson (1 MB, once)" \
+    "${apt[@]}" download libvalijson-dev || exit 1
+  dpkg -x "$temp"/libvalijson-dev_*.deb "$temp/valijson"
+  mv -T "$temp/valijson" "$target" 2>/dev/null || true # another run may have been faster
+  rm -rf "$temp"
+}
+
 # --- Serf ----------------------------------------------------------------------------------------
 
 serf() { printf '%s/serf/usr/bin/serf' "$CACHE_DIR"; }
@@ -416,6 +439,7 @@ build_jobs() {
 configure() {
   local preset=$1 dir="$ROOT/build/$1" stamp
   shift
+  fetch_valijson
   stamp="$(sha256sum <"$ROOT/CMakePresets.json") $*"
   if [[ -e $dir/build.ninja && $(cat "$dir/configured" 2>/dev/null) == "$stamp" ]]; then return; fi
   # What a preset sets no more must go. build/release keeps the options that its user gave it.
