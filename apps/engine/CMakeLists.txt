@@ -47,8 +47,8 @@ if(MURMUR_BUNDLED_ENGINE)
 
   # Adapts conversations to the model's template before llama.cpp's server renders them, and the
   # server's errors; limits grammars; makes the tokens for a reranker; stops unwanted steps.
-  add_library(murmur_engine_chat OBJECT engine_chat.cc chat_manners.cc client_errors.cc
-    giving_way.cc grammar_guard.cc hooks.cc job.cc pictures.cc text_pairs.cc)
+  add_library(murmur_engine_chat OBJECT any_order.cc call_grammar.cc engine_chat.cc chat_manners.cc
+    client_errors.cc giving_way.cc grammar_guard.cc hooks.cc job.cc pictures.cc text_pairs.cc)
   target_link_libraries(murmur_engine_chat PRIVATE murmur_flags PUBLIC murmur_base murmur_api murmur_engine)
   target_include_directories(murmur_engine_chat SYSTEM PUBLIC
     $<TARGET_PROPERTY:server-context,INCLUDE_DIRECTORIES> ${murmur_llama_cpp}/tools/server
@@ -60,7 +60,7 @@ if(MURMUR_BUNDLED_ENGINE)
 
   add_subdirectory(lend)
 
-  add_library(murmur_engine_partners OBJECT partners.cc
+  add_library(murmur_engine_partners OBJECT partners.cc side_questions.cc
     guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
     guessing/head.cc guessing/sources.cc guessing/worth.cc guessing/writing.cc
     states/ahead.cc states/exchange.cc states/keeper.cc states/slots.cc states/state_file.cc

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <utility>
 
+#include "call_grammar.h"
 #include "hooks.h"
 
 namespace murmur {
@@ -130,7 +131,8 @@ class TemplateStudy {
 
   void learn_tools(common_chat_template& for_tools) {
     ChatInputs inputs = probe_question();
-    inputs.tools = {{kToolProbe, "Probes.", R"({"type":"object","properties":{}})"}};
+    inputs.tools = {
+        {kToolProbe, "Probes.", R"({"type":"object","properties":{"a":{"type":"string"}}})"}};
     const std::string offered = prompt(inputs);
     if (!has_text(offered, kToolProbe)) { return; }
     autoparser::autoparser* const analysis = for_tools.analysis.get();
@@ -154,6 +156,7 @@ class TemplateStudy {
       analysis->tools.function.name_suffix.clear();
     }
     manners_.takes_tools = true;
+    learn_call_forms(applied(inputs), vocab_, manners_);
   }
 
   void teach_calls(autoparser::autoparser& analysis) const {
@@ -373,7 +376,7 @@ common_chat_params apply_templates(const common_chat_templates* templates,
     }
   }
   if (thinks) { add_to_system_text(inputs, manners->thinking_instruction); }
-  common_chat_params params = common_chat_templates_apply(templates, inputs);
+  common_chat_params params = apply_with_calls(templates, std::move(inputs), *manners);
   if (params.thinking_end_tags.empty() && !manners->thoughts_end.empty()) {  // for the budget
     params.thinking_start_tag = manners->thoughts_start;
     params.thinking_end_tags = {manners->thoughts_end};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,6 +17,10 @@ struct ChatManners {
   /// a list of calls follows the start.
   std::string call_start;
   std::string call_end;
+  std::string call_mark;  ///< begins the calls of any template; empty: they have no fixed one
+  std::int32_t call_token = -1;  ///< that mark, if it is one token
+  bool lists_calls = false;      ///< a list follows the mark, so an empty one is a refusal
+  bool tags_arguments = false;   ///< its arguments are no JSON object
 
   bool thinks = false;  ///< at least if it is told to
   bool thinks_unasked = true;

@@ -4,6 +4,8 @@
 #include <llama-cpp.h>
 #include <reasoning-budget.h>
 #include <server-common.h>
+#include <src/llama-grammar.h>
+#include <src/unicode.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -157,6 +159,158 @@ TEST(EveryTemplate, ReturnsACallAsACallOrTakesNoTools) {
                          "fireworks-ai-llama-3-firefunction-v2", "google-gemma-2-2b-it",
                          "google-translategemma-4b-it", "llama-cpp-rwkv-world",
                          "microsoft-Phi-3.5-mini-instruct"}));
+}
+
+/// Returns whether the session's grammar lets a model write `text`, or a longer one. Requires ASCII
+/// in the grammar's part of it.
+bool grammar_takes(const common_chat_session& session, const std::string& text, bool is_whole) {
+  common_params_sampling sampling;
+  session.apply_sampling(sampling);
+  std::string seen = session.generation_prompt() + text;
+  if (sampling.grammar_lazy) { seen = text.substr(text.find(sampling.grammar_triggers[0].value)); }
+  const std::unique_ptr<llama_grammar, decltype(&llama_grammar_free_impl)> grammar(
+      llama_grammar_init_impl(nullptr, session.grammar().c_str(), "root", false, nullptr, 0,
+                              nullptr, 0),
+      llama_grammar_free_impl);
+  for (const std::uint32_t letter : unicode_cpts_from_utf8(seen)) {
+    llama_grammar_accept(grammar.get(), letter);
+  }
+  return std::ranges::any_of(llama_grammar_get_stacks(grammar.get()),
+                             [&](const auto& it) { return !is_whole || it.empty(); });
+}
+
+std::string offering(const std::string& parameters, const std::string& more = "") {
+  return R"({"tools":[{"type":"function","function":{"name":"sky","parameters":)" + parameters +
+         "}}]" + more + "}";
+}
+
+std::string granite_call(const std::string& arguments) {
+  return R"(<|tool_call|>[{"name": "sky", "arguments": )" + arguments + "}]";
+}
+
+std::string qwen_call(const std::vector<std::string>& names) {
+  std::string text = "<tool_call>\n<function=sky>\n";
+  for (const std::string& it : names) { text += "<parameter=" + it + ">\n1\n</parameter>\n"; }
+  return text + "</function>\n</tool_call>";
+}
+
+constexpr const char* kQwenCoder = "Qwen3-Coder";
+constexpr const char* kThreeNumbers = R"({"type":"object","required":["a"],"properties":
+    {"a":{"type":"integer"},"b":{"type":"integer"},"c":{"type":"integer"}}})";
+
+TEST(CallGrammar, ArgumentsComeInAnyOrderButEachOnceAndTheRequiredOnesAlways) {
+  const auto json = all_shipped().at(kGranite).chat({kAsks}, offering(kThreeNumbers).c_str());
+  const auto tags = all_shipped().at(kQwenCoder).chat({kAsks}, offering(kThreeNumbers).c_str());
+  const std::map<std::vector<std::string>, bool> is_right{
+      {{"a"}, true},       {{"c", "a"}, true},       {{"c", "b", "a"}, true}, {{}, false},
+      {{"b", "c"}, false}, {{"a", "b", "b"}, false}, {{"a", "d"}, false}};
+  for (const auto& [names, right] : is_right) {
+    const std::string object =
+        names.empty() ? "{}" : "{\"" + string_join(names, "\": 1, \"") + "\": 1}";
+    EXPECT_EQ(grammar_takes(json, granite_call(object), true), right) << object;
+    EXPECT_EQ(grammar_takes(tags, qwen_call(names), true), right) << object;
+  }
+  const auto read = common_chat_session(tags).finish(common_chat_input(qwen_call({"c", "a"})));
+  EXPECT_EQ(common_json::parse(read.tool_calls.at(0).arguments).dump(), R"({"c":1,"a":1})");
+}
+
+TEST(CallGrammar, InnerObjectsHaveAnyOrderAndFreeOnesKeepTheirContent) {
+  const std::string tool = offering(R"({"type":"object","properties":{"any":true,
+      "free":{"type":"object","properties":{}},"twigs":{"type":"array","items":{"$ref":"#"}},
+      "open":{"properties":{"n":{"type":"integer"}},"additionalProperties":{"type":"string"}}}})");
+  const auto chat = all_shipped().at(kGranite).chat({kAsks}, tool.c_str());
+  for (const char* const it : {R"({"twigs": [{"free": {"x": [1]}, "any": 2}, {}], "any": null})",
+                               R"({"open": {"x": "y", "n": 1, "z": ""}})"}) {
+    EXPECT_TRUE(grammar_takes(chat, granite_call(it), true)) << it;
+  }
+  EXPECT_FALSE(grammar_takes(chat, granite_call(R"({"open": {"n": "y"}})"), true));
+  const auto without = all_shipped().at(kGranite).chat(
+      {kAsks}, offering(R"({"type":"object","properties":{}})").c_str());
+  EXPECT_FALSE(grammar_takes(without, granite_call(R"({"x": 1})"), true));
+}
+
+TEST(CallGrammar, ManyRequiredArgumentsAllCome) {
+  std::vector<std::string> names;
+  for (char it = 'a'; it < 'm'; ++it) { names.push_back({'"', it, '"'}); }
+  const std::string tool = offering(R"({"required":[)" + string_join(names, ",") +
+                                    R"(],"properties":{"z":{"type":"null"}}})");
+  const auto chat = all_shipped().at(kGranite).chat({kAsks}, tool.c_str());
+  const auto call = [&] {
+    return granite_call(R"({"z": null, )" + string_join(names, ": 1, ") + ": 1}");
+  };
+  EXPECT_TRUE(grammar_takes(chat, call(), true));
+  names.pop_back();
+  EXPECT_FALSE(grammar_takes(chat, call(), true));
+}
+
+TEST(CallGrammar, AnEmptyListIsARefusalUnlessTheClientDemandsACall) {
+  const Shipped& granite = all_shipped().at(kGranite);
+  const auto with = [&](const char* more) {
+    return granite.chat({kAsks}, offering(kThreeNumbers, more).c_str());
+  };
+  EXPECT_TRUE(grammar_takes(with(""), "<|tool_call|>[]", true));
+  EXPECT_FALSE(grammar_takes(with(R"(,"tool_choice":"required")"), "<|tool_call|>[]", false));
+  EXPECT_TRUE(grammar_takes(with(R"(,"tool_choice":"required","murmur_calls":{"may_refuse":true})"),
+                            "<|tool_call|>[]", true));
+  const common_chat_msg answer = with("").finish(common_chat_input("<|tool_call|>[]"));
+  EXPECT_EQ(answer.content, "");
+  EXPECT_TRUE(answer.tool_calls.empty());
+  EXPECT_EQ(with("").finish(common_chat_input("It is []")).content, "It is []");
+  EXPECT_FALSE(grammar_takes(with(R"(,"tool_choice":"none")"), "Well: <|tool_call|>", false));
+  EXPECT_TRUE(grammar_takes(with(R"(,"tool_choice":"none")"), R"({"a": "<b>"})", true));
+}
+
+TEST(CallGrammar, SeveralCallsAreAllowedUnlessTheClientForbidsThem) {
+  const std::string one = R"({"name": "sky", "arguments": {"a": 1}})";
+  const std::string tagged = "<tool_call>\n" + one + "\n</tool_call>";
+  const std::map<std::string, std::string> two{
+      {kGranite, "<|tool_call|>[" + one + ", " + one + "]"},
+      {"Qwen-Qwen2.5-7B-Instruct", tagged + "\n" + tagged},
+      {kQwenCoder, qwen_call({"a"}) + "\n" + qwen_call({"a"})}};
+  for (const auto& [name, text] : two) {
+    for (const char* const more : {"", R"(,"parallel_tool_calls":false)"}) {
+      const auto chat = all_shipped().at(name).chat({kAsks}, offering(kThreeNumbers, more).c_str());
+      EXPECT_EQ(grammar_takes(chat, text, true), *more == 0) << name << more;
+    }
+  }
+}
+
+TEST(CallGrammar, AToolWithAnInvalidSchemaKeepsTheNamesOfItsArguments) {
+  const std::string tool = offering(R"({"properties":{"a":{"type":"float"}}})");
+  const auto chat = all_shipped().at(kGranite).chat({kAsks}, tool.c_str());
+  EXPECT_TRUE(grammar_takes(chat, granite_call(R"({"a": 1.5})"), true));
+  EXPECT_TRUE(holds(chat.prompt().str(), R"("type": "float")"));
+}
+
+TEST(CallGrammar, ThePromptShowsAllToolsWhicheverMayBeCalled) {
+  common_json fields = common_json::parse(kTools);
+  fields["tools"].push_back(common_json::parse(R"({"type":"function","function":{"name":"sea"}})"));
+  const Shipped& granite = all_shipped().at(kGranite);
+  const std::string usual = granite.prompt({kAsks}, fields.dump().c_str());
+  fields["tool_choice"] = "required";
+  fields["murmur_calls"] = common_json::parse(R"({"only":["sea"]})");
+  const common_chat_session chat = granite.chat({kAsks}, fields.dump().c_str());
+  EXPECT_EQ(chat.prompt().str(), usual);
+  EXPECT_TRUE(grammar_takes(chat, R"(<|tool_call|>[{"name": "sea")", false));
+  EXPECT_FALSE(grammar_takes(chat, R"(<|tool_call|>[{"name": "sky")", false));
+  fields["murmur_calls"]["compact"] = true;
+  EXPECT_TRUE(holds(granite.prompt({kAsks}, fields.dump().c_str()), R"([{"type":"function",)"));
+}
+
+TEST(EveryTemplate, BeginsAForcedCallWithItsOwnTagAndNotWithWords) {
+  common_json fields = common_json::parse(kTools);
+  fields["tool_choice"] = "required";
+  std::set<std::string> refusing;
+  for (const auto& [name, model] : all_shipped()) {
+    if (!model.lists("takes_tools")) { continue; }
+    const common_chat_session chat = model.chat({kAsks}, fields.dump().c_str());
+    const std::string call = call_of(model);
+    if (chat.grammar().empty() || !grammar_takes(chat, call, false)) { refusing.insert(name); }
+    if (chat.thinking_end_tags().empty() && !chat.grammar().empty()) {
+      EXPECT_FALSE(grammar_takes(chat, "No, I would rather not.", false)) << name;
+    }
+  }
+  EXPECT_EQ(refusing, std::set<std::string>());
 }
 
 /// Returns what a model writes before the text of an answer.

@@ -14,6 +14,7 @@
 #include "hooks.h"
 #include "job.h"
 #include "partners.h"
+#include "side_questions.h"
 #include "states/keeper.h"
 
 namespace murmur {
@@ -59,6 +60,7 @@ void adapt_routes(server_routes& routes) {
   count_open_requests(routes);
   partners::adapt(routes);
   states::adapt(routes);
+  side_questions::adapt(routes);
   read_contexts(routes);
 }
 

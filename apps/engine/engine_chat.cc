@@ -22,6 +22,7 @@
 
 #include "api/backends/conversation_shape.h"
 #include "base/text.h"
+#include "call_grammar.h"
 #include "chat_manners.h"
 #include "engine/control_names.h"
 #include "hooks.h"
@@ -399,53 +400,6 @@ common_chat_msg with_untagged_calls(common_chat_msg answer, std::size_t given, b
   return answer;
 }
 
-/// Returns the members of a class like \d; empty: `letter` stands for none.
-std::string_view members(char letter) {
-  switch (letter) {
-    case 'd': return "0-9";
-    case 'w': return "_0-9A-Za-z";  // a "-" may follow, which must not make a range
-    case 's': return " ";           // JSON has no other white space within a string
-    default: return "";
-  }
-}
-
-/// Returns whether llama.cpp refuses this escape within brackets, where it is the letter itself.
-bool is_needless(char letter) {
-  constexpr std::string_view kLetters = ".,:;@+*?/()|${}#%&=!'<>~`_";
-  return kLetters.find(letter) != kLetters.npos;
-}
-
-std::string with_classes_written_out(std::string_view pattern) {
-  std::string text;
-  bool in_brackets = false;
-  for (std::size_t i = 0; i < pattern.size(); ++i) {
-    if (pattern[i] != '\\' || i + 1 == pattern.size()) {
-      if (pattern[i] == '[' || pattern[i] == ']') { in_brackets = pattern[i] == '['; }
-      text += pattern[i];
-      continue;
-    }
-    const std::string_view escape = pattern.substr(i++, 2);
-    const std::string_view wanted = members(escape.back());
-    if (wanted.empty()) {
-      text += in_brackets && is_needless(escape.back()) ? escape.substr(1) : escape;
-    } else {
-      text.append(in_brackets ? "" : "[").append(wanted).append(in_brackets ? "" : "]");
-    }
-  }
-  return text;
-}
-
-/// Writes out the classes \d, \w and \s in each "pattern" of a JSON schema, such as [0-9] for \d,
-/// and drops needless backslashes within brackets. llama.cpp's grammars know neither: it would
-/// accept any string instead, without an error.
-void write_out_classes(common_json& schema) {
-  if (!schema.is_object() && !schema.is_array()) { return; }
-  if (schema.is_object() && schema.contains("pattern") && schema.at("pattern").is_string()) {
-    schema["pattern"] = with_classes_written_out(schema.at("pattern").get<std::string>());
-  }
-  for (common_json& part : schema) { write_out_classes(part); }
-}
-
 using hooks::Files;
 
 /// A server has one model. After a sleep, it loads it again at another address.
@@ -565,8 +519,12 @@ class Rendering {
 common_json render_chat(const llama_vocab* vocab, common_json& body,
                         const server_chat_params& options, Files& files,
                         common_chat_session& session) {
-  for (const char* const name : {"response_format", "json_schema", "tools"}) {
-    if (body.contains(name)) { write_out_classes(body.at(name)); }
+  if (body.contains(kCallWishes)) {
+    body["chat_template_kwargs"][kCallWishes] = common_json(body.at(kCallWishes));
+  }
+  // llama.cpp would allow several calls only if the template can write several.
+  if (!body.contains("parallel_tool_calls") || body.at("parallel_tool_calls").is_null()) {
+    body["parallel_tool_calls"] = true;
   }
   if (!body.contains("messages") || !body.at("messages").is_array()) {
     return oaicompat_chat_params_parse(vocab, body, options, files, session);
@@ -631,6 +589,14 @@ Parse readable_part(const common_chat_input& text, const common_chat_parser_para
   return parse_of(text.substr(0, readable), true, format);
 }
 
+/// Returns whether the text is one mark, an empty list, and at most the token that ends a turn.
+bool is_empty_list(std::string_view text) {
+  const std::size_t open = text.rfind('[');
+  if (open == std::string_view::npos || text.find('{') != std::string_view::npos) { return false; }
+  const std::string_view rest = trimmed(text.substr(open + 1));
+  return rest == "]" || rest.starts_with("]<");
+}
+
 /// Returns the thoughts and calls that have the template's form, and all the rest as text.
 common_chat_msg read_answer(const common_chat_input& text, bool is_partial, bool has_no_tags,
                             const common_chat_parser_params& format) {
@@ -642,6 +608,11 @@ common_chat_msg read_answer(const common_chat_input& text, bool is_partial, bool
   const bool has_calls = has_no_tags ? std::ranges::any_of(calls, is_long) : !calls.empty();
   const bool has_begun = part.calls_start < text.size() && (has_no_tags || !is_partial);
   if (all.is_whole && (has_calls || !has_begun)) { return all.answer; }
+  // An empty list of calls says nothing. The node then asks for words.
+  if (calls.empty() && !has_no_tags && part.calls_start < text.size() &&
+      is_empty_list(std::string_view(text.text).substr(part.calls_start))) {
+    return parse_of(text.substr(0, part.calls_start), false, format).answer;
+  }
   if (!has_calls || part.arguments_end == 0 || part.calls_start >= text.size()) {
     const std::size_t rest = part.calls_start < text.size() ? part.calls_start : all.end;
     common_chat_msg answer = parse_of(text.substr(0, rest), false, format).answer;

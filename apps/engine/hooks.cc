@@ -11,6 +11,7 @@ void install_hooks() {
   // ggml's own function loads any library that is called like a backend from the current folder,
   // whoever put it there. gpu.cc loads the one that Murmur ships.
   hooks::load_backends.set([] {});
+  install_call_hook();
   install_chat_hooks();
   install_decode_hook();
   install_error_hooks();

@@ -7,6 +7,7 @@ namespace murmur {
 void install_hooks();
 
 // The parts of install_hooks().
+void install_call_hook();       ///< call_grammar.cc
 void install_chat_hooks();      ///< engine_chat.cc
 void install_decode_hook();     ///< giving_way.cc
 void install_error_hooks();     ///< client_errors.cc

@@ -19,6 +19,7 @@
 #include "giving_way.h"
 #include "guessing/writing.h"
 #include "job.h"
+#include "side_questions.h"
 #include "states/keeper.h"
 #include "together/partner.h"
 #include "together/writer.h"
@@ -118,6 +119,9 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   Server& it = server();
   note_devices(it, weights);
   const bool is_for_node = note_listener(params);
+  if (is_for_node && !it.has_lenders && params.sleep_idle_seconds <= 0) {
+    side_questions::use(weights, params);
+  }
   const bool is_as_in_file =
       params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
   if (is_for_node && is_as_in_file && params.sleep_idle_seconds <= 0 &&

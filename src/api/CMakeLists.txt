@@ -1,1 +1,1 @@
-murmur_module(api MOSTLY_WAITS DEPENDS base json prompt wire queueing answers table LIBRARIES Boost::json)
+murmur_module(api MOSTLY_WAITS DEPENDS base json calls prompt wire queueing answers table LIBRARIES Boost::json)

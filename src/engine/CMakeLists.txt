@@ -1,4 +1,4 @@
 murmur_module(engine MOSTLY_WAITS
-  DEPENDS base json platform prompt split api net
+  DEPENDS base json calls platform prompt split api net
   LIBRARIES Boost::headers Boost::json Threads::Threads
   TEST_LABELS unit net)

@@ -12,8 +12,8 @@
 
 #include "answers/prompt/generation.h"
 #include "api/backends/conversation_shape.h"
-#include "api/backends/forced_call.h"
 #include "api/backends/server_dialect.h"
+#include "api/calls/exchange.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
 #include "base/failure.h"
@@ -55,7 +55,7 @@ class EventReader {
   bool is_plain_ = false;
   bool only_reads_ = false;
   openai::ApiFormat api_format_ = openai::ApiFormat::Chat;
-  openai::ToolCallNumbers call_numbers_;
+  calls::ToolCallNumbers call_numbers_;
   std::optional<prompt::FinishReason> finish_;
   prompt::Usage usage_;
   Duration decode_time_{0};  // 0: not measured
@@ -100,7 +100,7 @@ struct EngineJob {
   net::HttpClient client;
   boost::asio::steady_timer pause;
   EventReader reader;
-  std::optional<openai::ForcedCall> forced_call;
+  std::unique_ptr<calls::Exchange> exchange;  // null without tools and schemas
   openai::ServerAdapter adapter;
   std::uint32_t choice = 0;             // index of the current answer
   std::uint32_t completion_tokens = 0;  // of the earlier answers

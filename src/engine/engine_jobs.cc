@@ -145,6 +145,8 @@ class EngineJobs::Impl {
     if (traits_.habits.is_in_file && info.thinking && !info.thinking->switches) {
       traits_.habits.sampling = traits_.habits.thinking_sampling = "{}";
     }
+    info_->decides_calls = traits_.habits.decides_calls && !info.has_foreign_cache;
+    known_tools_.clear();
     info_->can_think = traits_.thinking.switches && traits_.thinking.bounds;
     const bool has_tags = info.chat_template.find("<think>") != std::string::npos;
     info_->thinks = info.thinking ? info.thinking->bounds : traits_.thinking.switches || has_tags;
@@ -263,16 +265,58 @@ class EngineJobs::Impl {
     }
   }
 
+  [[nodiscard]] calls::Means means_for(const Job& job) const {
+    calls::Means means{.owner = context_of(*job.generation).custody.owner};
+    if (traits_.forces_calls) { means.forcing = calls::Forcing::Choice; }
+    if (!info_) { return means; }
+    if (!info_->has_foreign_cache && !info_->lacks_tools) { means.forcing = calls::Forcing::OwnTag; }
+    if (const prompt::ChatGeneration* const chat = chat_of(job)) {
+      means.is_plan = true;
+      means.decides = chat->sampling.decides_calls.value_or(info_->decides_calls);
+      means.has_default_temperature = chat->sampling.is_default_temperature && choices_of(job) == 1;
+    }
+    return means;
+  }
+
   asio::awaitable<void> generate(JobPtr job, std::string body) {
     body = openai::body_in_shape(std::move(body), job->shape);
-    if (is_chat(*job) && !traits_.forces_calls) {
-      job->forced_call = openai::ForcedCall::demanded_by(body);
-      if (job->forced_call) { body = job->forced_call->request(); }
+    const bool answers = is_chat(*job) && !only_reads(*job->generation);
+    job->exchange = answers ? calls::Exchange::of(body, means_for(*job), known_tools_) : nullptr;
+    auto sending = job->exchange ? go_on(job) : send(job, std::move(body));
+    co_await std::move(sending);
+  }
+
+  /// Does what an answer with tools or a schema needs next.
+  asio::awaitable<void> go_on(JobPtr job) {
+    using Kind = calls::Exchange::Step::Kind;
+    calls::Exchange::Step step = job->exchange->next();
+    for (; step.kind == Kind::Ask; step = job->exchange->next()) {
+      job->client = job_client();
+      const auto reply = co_await ask(job->client, kStatesRoute, std::move(step.text));
+      ++events_;
+      if (!job->ended && !job->cancelled) { sink_.on_generated(job->id, {}); }  // it still reads
+      if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
+      if (job->ended) { co_return; }
+      if (job->starts_over) { co_return co_await start_over(job); }
+      job->exchange->answer(reply ? *reply : "");
     }
+    if (step.kind == Kind::Write) {
+      job->client = job_client();
+      co_await send(job, std::move(step.text));
+    } else if (step.kind == Kind::Fail) {
+      end(*job, Failure{FailureKind::BadRequest, std::move(step.text)});
+    } else if (std::ranges::all_of(step.chunks, [&](auto& it) { return pass_on(*job, "", it); })) {
+      co_await conclude(job);
+    } else {
+      end(*job, Failure{FailureKind::Cancelled, "cancelled"});
+    }
+  }
+
+  asio::awaitable<void> send(JobPtr job, std::string body) {
     if (job->asks_whole) { body = openai::whole_body(body); }
     net::HttpClient::OnNamedEvent on_event = [this, job](std::string_view name,
                                                          std::string_view data) {
-      const auto passes = [&](const std::string& event) { return pass_on(*job, name, event); };
+      const auto passes = [&](const std::string& event) { return take(*job, name, event); };
       return std::ranges::all_of(job->adapter.events_of(data), passes);
     };
     if (info_ && info_->has_states && is_worth_reading_ahead(*job)) { job->chat_body = body; }
@@ -294,8 +338,8 @@ class EngineJobs::Impl {
       Failure failure = broke_off(response.error());
       co_await fail(job, std::move(failure));
     } else if (const auto chunk = whole_answer(*job, *response)) {
-      pass_on(*job, "", job->adapter.events_of(*chunk).front());
-      co_await conclude(job);
+      take(*job, "", job->adapter.events_of(*chunk).front());
+      co_await end_attempt(job);
     } else if (response->status != 200 ||
                (!is_whole(*job->generation) && !response->body.empty())) {
       response->body = job->adapter.refusal_of(std::move(response->body), response->status);
@@ -303,8 +347,16 @@ class EngineJobs::Impl {
     } else if (is_whole(*job->generation)) {
       conclude_whole(*job, std::move(response->body));
     } else {
-      co_await conclude(job);
+      co_await end_attempt(job);
     }
+  }
+
+  asio::awaitable<void> end_attempt(JobPtr job) {
+    if (job->exchange && job->exchange->has_enough()) { co_await slot_freed(job); }
+    if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
+    if (job->ended) { co_return; }
+    auto rest = job->starts_over ? start_over(job) : job->exchange ? go_on(job) : conclude(job);
+    co_await std::move(rest);
   }
 
   /// Handles a refusal. Tries again if something that the node added to the request may be the
@@ -369,13 +421,19 @@ class EngineJobs::Impl {
     return false;
   }
 
-  /// Returns false to end the stream.
+  /// Takes an event of the server. Returns false to end the stream.
+  bool take(Job& job, std::string_view name, std::string_view data) {
+    if (!job.exchange) { return pass_on(job, name, data); }
+    const auto passes = [&](const std::string& it) { return pass_on(job, name, it); };
+    return std::ranges::all_of(job.exchange->take(data), passes) && !job.exchange->has_enough();
+  }
+
+  /// Returns false if the job is over.
   bool pass_on(Job& job, std::string_view name, std::string_view data) {
     ++events_;
     if (job.ended || job.cancelled) { return false; }
     const bool was_reading = !job.reader.has_text();
-    auto delta = job.forced_call ? job.reader.read(name, job.forced_call->translate(data))
-                                 : job.reader.read(name, data);
+    auto delta = job.reader.read(name, data);
     // Other servers than llama.cpp's may hold a tool call back until it is complete.
     if (was_reading && job.reader.has_text() &&
         (traits_.dialect.kind == openai::ServerKind::Llama || !mentions(job, "\"tools\""))) {
@@ -608,6 +666,7 @@ class EngineJobs::Impl {
   std::uint64_t events_ = 0;
   std::multiset<std::uint64_t> asked_;  // fingerprints of the running queries
   DeathRecord deaths_;
+  calls::KnownTools known_tools_;
   bool told_no_usage_ = false;
   net::TaskGroup tasks_;
   SharedRequests shared_{executor_, tasks_, [this] { return job_client(); }};

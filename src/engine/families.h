@@ -16,6 +16,8 @@ struct Family {
   std::string_view thinking_sampling = {};  ///< empty: the same
   /// A model with fewer parameters thinks only if it is told to.
   std::uint64_t thinks_unasked_from = 0;
+  /// It gains by a plan's decision before its calls, as docs/research/acting.md has measured.
+  bool decides_calls = false;
 };
 
 inline constexpr std::string_view kGemmaSampling = R"({"temperature":1,"top_p":0.95,"top_k":64})";
@@ -23,6 +25,7 @@ inline constexpr std::string_view kGemmaSampling = R"({"temperature":1,"top_p":0
 inline constexpr auto kFamilies = std::to_array<Family>({
     {"gemma3", kGemmaSampling},
     {.architecture = "gemma4", .sampling = kGemmaSampling, .thinks_unasked_from = UINT64_MAX},
+    {.architecture = "granite", .decides_calls = true},
     {"lfm2", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"},
     {"lfm3", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.1})"},
     {.architecture = "qwen3",
@@ -32,7 +35,9 @@ inline constexpr auto kFamilies = std::to_array<Family>({
      .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
      .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"answer_penalty":1.5})",
      .thinks_unasked_from = 3'000'000'000},
-    {"smollm3", R"({"temperature":0.6,"top_p":0.95})"},
+    {.architecture = "smollm3",
+     .sampling = R"({"temperature":0.6,"top_p":0.95})",
+     .decides_calls = true},
 });
 
 /// Returns a family without facts if the architecture does not tell one.

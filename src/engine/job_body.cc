@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "answers/prompt/token_estimate.h"
+#include "api/calls/request.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
 #include "api/chat/request_fields.h"
@@ -54,10 +55,19 @@ prompt::ConversationPtr without_oldest(const prompt::Conversation& messages, std
 /// refuse them for a model that has none, and they would count as a part of the prompt.
 std::string without_tools(std::string json, EngineJob& job) {
   openai::JsonReader reader(json, openai::kTranslationLimits);
-  if (!openai::offers_tools(reader.root())) { return json; }
-  job.truncated.tools = static_cast<std::uint32_t>(reader.root()["tools"].size());
+  if (calls::offers_tools(reader.root())) {
+    job.truncated.tools = static_cast<std::uint32_t>(reader.root()["tools"].size());
+  } else if (reader.root()["tool_choice"].if_text() != "none") {
+    return json;
+  }
   openai::MemberEdit edit;
   return edit.remove("tools").remove("tool_choice").remove("parallel_tool_calls").apply(json);
+}
+
+bool may_call(const prompt::AnswerFormPtr& form) {
+  if (!form) { return false; }
+  openai::JsonReader reader('{' + form->fields + '}', calls::kCallLimits);
+  return !calls::allowed_tools(reader.root()).empty();
 }
 
 BodyOrFailure without_control_names(std::string body, const ServerTraits& traits) {
@@ -86,6 +96,7 @@ boost::asio::awaitable<BodyOrFailure> plain_body(EngineJob& job, TokenCounter& c
   if (context.lacks_tools && (is_chat(job) || plain.api_format == openai::ApiFormat::Messages)) {
     body = without_tools(*std::move(body), job);
   }
+  if (is_chat(job)) { body = calls::readable(*std::move(body), false); }
   if (!is_whole(*job.generation)) { body = without_control_names(*std::move(body), traits); }
   if (!body || !may_be_truncated(job)) { co_return body; }
   const openai::TruncatableChat chat(*body);
@@ -131,8 +142,13 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
     fitted->messages = render(generation.prompt, context.templates);
     sampling.max_tokens = 0;
   }
-  co_return without_control_names(
-      openai::engine_body(fitted->messages, sampling, generation.form, traits.fields), traits);
+  // One answer with tools needs no variety, and each slip in a call is an action.
+  if (sampling.is_default_temperature && choices_of(job) == 1 && may_call(generation.form)) {
+    sampling.temperature = 0;
+  }
+  std::string body =
+      openai::engine_body(fitted->messages, sampling, generation.form, traits.fields);
+  co_return without_control_names(calls::readable(std::move(body), true), traits);
 }
 
 }  // namespace

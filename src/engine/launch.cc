@@ -274,7 +274,8 @@ openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& mod
   const Family family = family_of(model.architecture);
   openai::ModelHabits habits{.thinks_unasked =
                                  model.parameters * model.files >= family.thinks_unasked_from ||
-                                 passes_on(config, {"--chat-template-kwargs"})};
+                                 passes_on(config, {"--chat-template-kwargs"}),
+                             .decides_calls = family.decides_calls};
   if (passes_on(config, {"--temp", "--temperature", "--top-p", "--top-k", "--repeat-penalty",
                          "--presence-penalty", "--min-p", "--samplers", "--sampling-seq"})) {
     habits.sampling = "{}";

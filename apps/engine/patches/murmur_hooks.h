@@ -18,10 +18,13 @@ struct common_chat_parser_params;
 struct common_chat_template;
 struct common_chat_templates;
 struct common_chat_templates_inputs;
+struct common_params_sampling;
 struct ggml_cplan;
 struct llama_context;
 struct llama_grammar;
 struct llama_model;
+struct llama_sampler;
+struct llama_token_data_array;
 struct llama_vocab;
 struct mtmd_context;
 struct mtmd_helper_init_opt;
@@ -92,6 +95,10 @@ inline Hook<std::int32_t(const llama_vocab*, const char*, std::int32_t, std::int
 inline Hook<bool(const char*)> allow_grammar;
 /// Replaces llama_grammar_accept_impl().
 inline Hook<void(llama_grammar&, std::int32_t)> accept_token;
+/// Sees the logits before any sampler does. The sampler is the budget for thoughts, and may be
+/// null.
+inline Hook<void(const common_params_sampling&, const llama_sampler*, llama_token_data_array&)>
+    adjust_logits;
 
 /// Sees a model's new templates, and may complete their analysis. The model may be null, and so may
 /// the second template, which is the one for tools.

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "api/backends/forced_call.h"
+#include "api/calls/request.h"
 #include "api/chat/chat_translation.h"
 #include "api/json/json_writer.h"
 #include "base/text.h"
@@ -217,7 +217,7 @@ ReadingForm reading_form(const prompt::AnswerFormPtr& form) {
   const std::string json = '{' + form->fields + '}';
   JsonReader reader(json, kTranslationLimits);
   const Field request = reader.root();
-  const std::vector<Field> demanded = demanded_tools(request);
+  const std::vector<Field> demanded = calls::demanded_tools(request);
   ReadingForm reading{.form = form,
                       .withholds_tools = request.child("tools").exists() && demanded.empty(),
                       .fields = fields_in_words(request, demanded)};
@@ -235,9 +235,9 @@ std::string_view field_against_filter(const prompt::AnswerFormPtr& form) {
   const std::string json = '{' + form->fields + '}';
   JsonReader reader(json, kTranslationLimits);
   const Field request = reader.root();
-  const bool has_shape = request.child("response_format").exists() ||
-                         request.child("grammar").exists() ||
-                         request.child("json_schema").exists() || !demanded_tools(request).empty();
+  const bool has_shape =
+      request.child("response_format").exists() || request.child("grammar").exists() ||
+      request.child("json_schema").exists() || !calls::demanded_tools(request).empty();
   if (has_shape) { return {}; }
   if (form->choices > 1) { return "n"; }
   return request.child("logprobs").exists() ? "logprobs" : "";

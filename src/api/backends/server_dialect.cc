@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/calls/request.h"
 #include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
@@ -42,19 +43,6 @@ MemberEdit renamed(const Field& body, std::string_view from, std::string_view to
 
 std::string format_with_schema(const std::string& schema) {
   return R"({"type":"json_schema","json_schema":{"name":"answer","schema":)" + schema + "}}";
-}
-
-/// Returns those of the body's tools that `wanted` names, as JSON.
-std::string tools_among(const Field& body, const std::vector<Field>& wanted) {
-  const auto name_in = [](const Field& tool) {
-    return tool.child("function").child("name").json();
-  };
-  JsonWriter out;
-  out.begin_array();
-  for (const Field& tool : body["tools"].items(body["tools"].size())) {
-    if (std::ranges::find(wanted, name_in(tool), name_in) != wanted.end()) { out.raw(tool.json()); }
-  }
-  return out.end_array().take();
 }
 
 std::optional<bool> truth_in(const Field& field) {
@@ -201,26 +189,29 @@ MemberEdit grammar_as_structured_outputs(const Field& body) {
 
 // Tools.
 
-/// Turns a `tool_choice` of `allowed_tools` into its mode, and offers only those tools.
-MemberEdit narrow_tools(const Field& body) {
-  const Field allowed = body["tool_choice"].child("allowed_tools");
-  const Field wanted = allowed.child("tools");
-  if (!wanted.is_list() || !body["tools"].is_list()) { return {}; }
+/// Offers only the tools that `tool_choice` allows, and leaves of it only whether it demands a
+/// call.
+MemberEdit only_allowed_tools(const Field& body) {
+  JsonWriter tools;
+  tools.begin_array();
+  for (const Field& it : calls::allowed_tools(body)) { tools.raw(it.json()); }
   MemberEdit edit;
-  edit.set("tools", tools_among(body, wanted.entries()));
-  return edit.set("tool_choice",
-                  allowed.child("mode").if_text() == "required" ? R"("required")" : R"("auto")");
+  edit.set("tools", tools.end_array().take());
+  return edit.set("tool_choice", calls::offers_tools(body) ? R"("auto")" : R"("required")");
 }
 
-/// Turns a `tool_choice` that names a function into "required", and offers only that function.
+MemberEdit narrow_tools(const Field& body) {
+  const bool narrows = body["tool_choice"].child("allowed_tools").child("tools").is_list();
+  return narrows && body["tools"].is_list() ? only_allowed_tools(body) : MemberEdit();
+}
+
 MemberEdit named_choice_as_required(const Field& body) {
-  const Field choice = body["tool_choice"];
-  if (!choice.child("function").exists() || !body["tools"].is_list()) { return {}; }
-  return MemberEdit().set("tools", tools_among(body, {choice})).set("tool_choice", R"("required")");
+  const bool names = body["tool_choice"].child("function").exists();
+  return names && body["tools"].is_list() ? only_allowed_tools(body) : MemberEdit();
 }
 
 /// Offers no tools if `tool_choice` is "none". They stay if the answer has a schema: it may be that
-/// of a call (forced_call.h).
+/// of a call (calls/forced_call.h).
 MemberEdit drop_unwanted_tools(const Field& body) {
   const bool has_schema = body["response_format"].child("json_schema").exists();
   if (body["tool_choice"].if_text() != "none" || has_schema) { return {}; }
@@ -327,8 +318,6 @@ struct DialectRules {
   std::string_view reads;
   std::string_view reads_in_chats;
   std::string_view reads_in_texts;  ///< at /v1/completions
-  /// The server writes a single tool call if `parallel_tool_calls` is false.
-  bool limits_calls;
 };
 
 constexpr std::array<Rewrite, 5> kLlamaRewrites{drop_raw, penalty_as_repeat, narrow_tools,
@@ -358,26 +347,25 @@ constexpr std::array kDialectRules{
                  "typical_p top_n_sigma xtc_probability dynatemp_range mirostat adaptive_target "
                  "dry_multiplier samplers ignore_eos logit_bias t_max_predict_ms lora seed n "
                  "logprobs grammar json_schema chat_template_kwargs reasoning_effort",
-                 "response_format tools", "", true},
+                 "response_format tools", ""},
     DialectRules{ServerKind::Ollama, "Ollama", kOllamaRewrites,
                  "frequency_penalty presence_penalty repeat_penalty repeat_last_n top_k min_p "
                  "typical_p seed logprobs response_format reasoning_effort",
-                 "tools", "suffix raw", false},
+                 "tools", "suffix raw"},
     DialectRules{ServerKind::OlderOllama, "Ollama before 0.13", kOllamaRewrites,
                  "frequency_penalty presence_penalty seed",
-                 "response_format tools reasoning_effort", "suffix", false},
+                 "response_format tools reasoning_effort", "suffix"},
     DialectRules{ServerKind::Vllm, "vLLM", kVllmRewrites,
                  "frequency_penalty presence_penalty repetition_penalty top_k min_p min_tokens "
                  "ignore_eos logit_bias seed n echo logprobs response_format structured_outputs "
                  "chat_template_kwargs reasoning_effort",
-                 "tools", "", true},
+                 "tools", ""},
     DialectRules{ServerKind::LmStudio, "LM Studio", kLmStudioRewrites,
                  "frequency_penalty presence_penalty repeat_penalty top_k min_p logit_bias seed "
                  "logprobs",
-                 "response_format tools reasoning_effort", "", false},
-    DialectRules{ServerKind::Mii, "DeepSpeed-MII", kMiiRewrites, "top_k min_tokens n", "", "",
-                 true},
-    DialectRules{ServerKind::Unknown, "", kUnknownRewrites, "", "", "", true},
+                 "response_format tools reasoning_effort", ""},
+    DialectRules{ServerKind::Mii, "DeepSpeed-MII", kMiiRewrites, "top_k min_tokens n", "", ""},
+    DialectRules{ServerKind::Unknown, "", kUnknownRewrites, "", "", ""},
 };
 
 const DialectRules& rules_of(ServerKind kind) {
@@ -565,15 +553,6 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
   return edit.empty() || reader.problem() ? body : edit.apply(body);
 }
 
-namespace {
-
-bool forbids_parallel_calls(std::string_view body) {
-  if (body.find(R"("parallel_tool_calls")") == std::string_view::npos) { return false; }
-  return JsonReader(body, kTranslationLimits).root()["parallel_tool_calls"].json() == "false";
-}
-
-}  // namespace
-
 Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
                                                    const ServerDialect& dialect,
                                                    const Stamp& stamp) {
@@ -585,8 +564,6 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
   const ApiFormat format = request.api_format;
   auto body = in_dialect(std::move(request.body), format, dialect);
   if (!body) { return body.error(); }
-  wants_one_call_ = format == ApiFormat::Chat && !rules_of(dialect.kind).limits_calls &&
-                    forbids_parallel_calls(*body);
   const bool is_completion = format == ApiFormat::Chat || format == ApiFormat::Text;
   if (dialect.kind == ServerKind::Ollama && is_completion) {
     body = to_ollama_body(*body, format);
@@ -603,37 +580,11 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
 }
 
 std::vector<std::string> ServerAdapter::events_of(std::string_view event) {
-  std::vector<std::string> events = ollama_ ? ollama_->of(event) : std::vector{std::string(event)};
-  if (wants_one_call_) { events.front() = without_later_calls(std::move(events.front())); }
-  return events;
+  return ollama_ ? ollama_->of(event) : std::vector{std::string(event)};
 }
 
 std::string ServerAdapter::refusal_of(std::string body, unsigned status) const {
   return ollama_ ? from_ollama_error(std::move(body), status) : body;
-}
-
-std::string ServerAdapter::without_later_calls(std::string chunk) {
-  JsonReader reader(chunk, kTranslationLimits);
-  const Field choice = reader.root()["choices"].first();
-  const std::vector<Field> pieces = choice["delta"]["tool_calls"].items(kEntriesMax);
-  if (pieces.empty() || reader.problem()) { return chunk; }
-  std::string kept;
-  for (const Field& piece : pieces) {
-    // Only the first piece of a call has an id. Some servers give all calls the same index.
-    if (!first_call_) { first_call_ = piece["id"].json(); }
-    const bool has_other_id = piece["id"].size() > 0 && piece["id"].json() != *first_call_;
-    is_past_first_call_ = is_past_first_call_ || has_other_id;
-    if (!is_past_first_call_) { kept.append(kept.empty() ? "" : ",").append(piece.json()); }
-  }
-  MemberEdit delta;
-  if (kept.empty()) {
-    delta.remove("tool_calls");
-  } else {
-    delta.set("tool_calls", "[" + kept + "]");
-  }
-  const std::string changed =
-      MemberEdit().set("delta", delta.apply(choice["delta"].json())).apply(choice.json());
-  return MemberEdit().set("choices", "[" + changed + "]").apply(chunk);
 }
 
 }  // namespace murmur::openai

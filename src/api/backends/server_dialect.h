@@ -59,7 +59,8 @@ struct ModelHabits {
   /// A JSON object of sampling fields. "{}": the server knows them. Empty: nobody does.
   std::string_view sampling = {};
   std::string_view thinking_sampling = {};  ///< empty: the same
-  bool is_in_file = false;  ///< the file has a sampling, which suits a model with only one mode
+  bool is_in_file = false;     ///< the file has a sampling, which suits a model with only one mode
+  bool decides_calls = false;  ///< measured: it gains by a plan's decision before its calls
 };
 
 /// Returns whether the model will think before it answers this chat completion, if there is room.
@@ -96,13 +97,7 @@ class ServerAdapter {
   [[nodiscard]] std::string refusal_of(std::string body, unsigned status) const;
 
  private:
-  /// Returns the chunk without the pieces of tool calls after the answer's first.
-  std::string without_later_calls(std::string chunk);
-
   std::optional<OllamaChunks> ollama_;
-  bool wants_one_call_ = false;
-  std::optional<std::string> first_call_;  // its id, as JSON
-  bool is_past_first_call_ = false;
 };
 
 }  // namespace murmur::openai

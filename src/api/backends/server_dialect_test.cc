@@ -200,22 +200,6 @@ TEST_F(ServerAdapterTest, OllamasErrorsGetOpenAisForm) {
   }
 }
 
-TEST_F(ServerAdapterTest, OnlyTheFirstCallPassesIfTheServerIgnoresParallelToolCalls) {
-  const auto calls_in_answer = [&](const std::string& body) {
-    EXPECT_TRUE(adapt(ServerKind::LmStudio, body));
-    const json::value answer = answer_of(
-        {R"({"choices":[{"delta":{"tool_calls":[{"index":0,"id":"a","function":{"name":"f"}}]}}]})",
-         R"({"choices":[{"delta":{"tool_calls":[{"index":0,"function":{"arguments":"{}"}},
-                                                {"index":1,"id":"b","function":{"name":"g"}}]}}]})",
-         R"({"choices":[{"delta":{"tool_calls":[{"index":1,"function":{"arguments":"{}"}}]}}]})"});
-    return answer.at("choices").at(0).at("message").at("tool_calls").as_array();
-  };
-  EXPECT_EQ(calls_in_answer("{}").size(), 2U);
-  EXPECT_EQ(
-      calls_in_answer(R"({"parallel_tool_calls":false})"),
-      json::parse(R"([{"id":"a","type":"function","function":{"name":"f","arguments":"{}"}}])"));
-}
-
 json::value settled(const std::string& members, ThinkingControl control = {true, true},
                     std::size_t free_tokens = 4096) {
   const std::string body = "{" + members + "}";

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "api/backends/forced_call.h"
 #include "api/backends/server_dialect.h"
+#include "api/calls/request.h"
 #include "api/chat/request_fields.h"
 #include "api/guards/request_bounds.h"
 #include "api/json/json_members.h"
@@ -58,7 +58,7 @@ Result<RequestHead, ApiError> RequestBody::head(ApiFormat api_format) {
   head.generations = count_generations(root, api_format, bytes_);
   if (json_.problem()) { return to_bad_request(*json_.problem()); }
   check_bounds_once();
-  if (api_format == ApiFormat::Chat) { (void)demanded_tools(root); }
+  if (api_format == ApiFormat::Chat) { (void)calls::demanded_tools(root); }
   if (json_.problem()) { return to_engine_refusal(*json_.problem()); }
   return head;
 }

@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include "api/calls/request.h"
 #include "node/wire/headers.h"
 
 namespace murmur::openai {
@@ -129,10 +130,6 @@ void add_fields(const Field& body, const Names& names, std::string& members) {
   }
 }
 using Names = std::initializer_list<std::string_view>;
-
-bool wants_tools(const Field& body) {
-  return body["tools"].first().exists() && body["tool_choice"].if_text() != "none";
-}
 
 /// Returns the message's tool calls, and for a tool's message the id of its call. Within the open
 /// turn, a model also needs the thoughts that led to its calls.
@@ -354,15 +351,6 @@ RunOptions read_run_options(const Field& murmur) {
   return options;
 }
 
-bool offers_tools(const Field& body) {
-  const Field choice = body.child("tool_choice");
-  const std::string kind = (choice.is_object() ? choice.child("type") : choice).json();
-  const Field tools = body.child("tools");
-  return tools.is_list() && tools.size() > 0 &&
-         (!choice.exists() || kind == R"("auto")" ||
-          choice.child("allowed_tools").child("mode").json() == R"("auto")");
-}
-
 prompt::AnswerFormPtr read_form(const Field& body) {
   if (body["functions"].exists()) {
     body["functions"].complain("is OpenAI's older form, which is not supported; send tools");
@@ -370,9 +358,9 @@ prompt::AnswerFormPtr read_form(const Field& body) {
   refuse_services(body);
   prompt::AnswerForm form;
   form.choices = body["n"].count(1, prompt::kChoicesMax).value_or(1);
-  if (wants_tools(body)) {
+  if (body["tools"].first().exists()) {  // also if none may be called, for the cache
     add_fields(body, Names{"tools", "tool_choice", "parallel_tool_calls"}, form.fields);
-    form.offers_tools = offers_tools(body);
+    form.offers_tools = calls::offers_tools(body);
   }
   const Field format = body["response_format"];
   if (format.exists() && format["type"].text() != "text") {

@@ -37,8 +37,4 @@ void check_conversation(const Field& messages);
 /// a problem.
 [[nodiscard]] prompt::AnswerFormPtr read_form(const Field& body);
 
-/// Returns whether the model itself decides if it calls a tool. A demanded call needs no ability:
-/// it is written as JSON with the tool's schema.
-[[nodiscard]] bool offers_tools(const Field& body);
-
 }  // namespace murmur::openai

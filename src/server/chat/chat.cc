@@ -343,7 +343,7 @@ bool is_always_translated(openai::ApiFormat api_format) {
 /// part.
 bool may_need_translation(std::string_view body) {
   return std::ranges::any_of(
-      std::array{R"("tool_choice")", R"("output_config")", R"("output_format")", R"("disabled")"},
+      std::array{R"("tools")", R"("tool_choice")", R"("output_config")", R"("output_format")", R"("disabled")"},
       [&](std::string_view word) { return body.find(word) != body.npos; });
 }
 
@@ -354,12 +354,11 @@ bool restricts_answer(const openai::Field& body) {
          body["output_config"].child("format").exists();
 }
 
-/// Returns whether a translated message restricts tool calls or thoughts, or demands JSON.
+/// Returns whether a translated message has tools, restricts thoughts, or demands JSON.
 bool needs_translation(const openai::Field& chat) {
-  const openai::Field choice = chat["tool_choice"];
   return chat["response_format"].exists() || chat["reasoning_effort"].exists() ||
          chat["chat_template_kwargs"].child("enable_thinking").exists() ||
-         chat["parallel_tool_calls"].exists() || (choice.exists() && choice.json() != R"("auto")");
+         chat["tools"].size() > 0;
 }
 
 /// Returns Anthropic's answer to `max_tokens: 0`, with which its clients fill a prompt cache. A

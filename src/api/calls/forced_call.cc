@@ -1,18 +1,16 @@
-#include "api/backends/forced_call.h"
+#include "api/calls/forced_call.h"
 
 #include <algorithm>
+#include <boost/json/parse.hpp>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
-namespace murmur::openai {
+namespace murmur::calls {
 namespace {
-
-constexpr JsonReader::Limits kCallLimits{.depth = 64, .values = 200'000};
 
 /// Returns the schema of a tool's parameters, adapted to its new `place` in another schema:
 /// references count from the root.
@@ -53,7 +51,7 @@ std::string response_format(const std::vector<Field>& tools) {
   return out.take();
 }
 
-/// Returns where the arguments begin in {"name":"...","arguments":..., and sets `name`, as JSON.
+/// Returns where the arguments begin in {"name":"...","arguments":..., and sets `name`.
 std::optional<std::size_t> find_arguments(std::string_view json, std::string& name) {
   const std::size_t open = json.find('"', json.find(':'));
   if (open == json.npos) { return std::nullopt; }
@@ -61,26 +59,8 @@ std::optional<std::size_t> find_arguments(std::string_view json, std::string& na
   while (close < json.size() && json[close] != '"') { close += json[close] == '\\' ? 2 : 1; }
   const std::size_t begin = json.find('{', close);
   if (begin == json.npos) { return std::nullopt; }
-  name = json.substr(open, close + 1 - open);
+  name = boost::json::parse(json.substr(open, close + 1 - open)).as_string();
   return begin;
-}
-
-void write_tool_call(JsonWriter& out, const std::string& id, const std::string& name,
-                     const std::string& arguments) {
-  out.key("tool_calls").begin_array().begin_object().member("index", std::uint64_t{0});
-  if (!name.empty()) { out.member("id", id).member("type", "function"); }
-  out.key("function").begin_object();
-  if (!name.empty()) { out.key("name").raw(name); }
-  out.member("arguments", arguments).end_object().end_object().end_array();
-}
-
-/// Writes the members of a choice except its delta.
-void write_choice(JsonWriter& out, const Field& choice, bool has_called) {
-  for (const std::string_view key : choice.keys()) {
-    if (key == "delta") { continue; }
-    const bool is_end = has_called && key == "finish_reason" && choice[key].text() == "stop";
-    out.key(key).raw(is_end ? "\"tool_calls\"" : choice[key].json());
-  }
 }
 
 }  // namespace
@@ -96,7 +76,7 @@ std::optional<ForcedCall> ForcedCall::demanded_by(std::string_view request) {
   return ForcedCall(edit.apply(request));
 }
 
-std::string ForcedCall::Call::take(std::string_view text) {
+std::string ForcedCall::Written::take(std::string_view text) {
   if (is_open) { return take_arguments(text); }
   head += text;
   const auto begin = find_arguments(head, name);
@@ -105,7 +85,7 @@ std::string ForcedCall::Call::take(std::string_view text) {
   return take_arguments(std::string_view(head).substr(*begin));
 }
 
-std::string ForcedCall::Call::take_arguments(std::string_view text) {
+std::string ForcedCall::Written::take_arguments(std::string_view text) {
   std::string arguments;
   for (const char c : text) {
     if (is_complete) { break; }
@@ -132,55 +112,23 @@ std::string ForcedCall::translate(std::string_view chunk) {
   if (reader.problem() || !choice.exists()) { return std::string(chunk); }
 
   const std::uint64_t index = choice["index"].whole_number(0, UINT32_MAX).value_or(0);
-  Call& call = calls_[index];
+  Written& call = calls_[index];
   const bool was_open = call.is_open;
   const std::string arguments = call.take(choice["delta"]["content"].text().value_or(""));
 
-  JsonWriter out;
-  out.begin_object();
-  write_same_members(out, root, {"choices"});
-  out.key("choices").begin_array().begin_object();
-  write_choice(out, choice, call.is_complete);
-  out.key("delta").begin_object();
-  write_same_members(out, choice["delta"], {"content"});
+  MemberEdit delta;
+  delta.remove("content");
   if (!arguments.empty()) {
     const std::string id =
         "call_" + std::string(root["id"].text().value_or("")) + "_" + std::to_string(index);
-    write_tool_call(out, id, was_open ? "" : call.name, arguments);
+    const Call piece{was_open ? "" : id, was_open ? "" : call.name, arguments};
+    delta.set("tool_calls", "[" + to_json(piece, 0) + "]");
   }
-  out.end_object().end_object().end_array().end_object();
-  return out.take();
-}
-
-namespace {
-
-constexpr std::size_t kToolsMax = 1000;
-
-Field name_of(const Field& tool) { return tool.child("function").child("name"); }
-
-bool is_among(const Field& tool, const std::vector<Field>& wanted) {
-  return std::any_of(wanted.begin(), wanted.end(), [&](const Field& one) {
-    return name_of(one).is_text() && name_of(tool).if_text() == name_of(one).text();
-  });
-}
-
-}  // namespace
-
-std::vector<Field> demanded_tools(const Field& request) {
-  const Field choice = request["tool_choice"];
-  const Field allowed = choice.child("allowed_tools");
-  const bool is_any = choice.if_text() == "required";
-  const bool is_named = name_of(choice).exists();
-  if (!is_any && !is_named && allowed.child("mode").if_text() != "required") { return {}; }
-
-  std::vector<Field> tools = request["tools"].items(kToolsMax);
-  if (!is_any) {
-    // A choice that names a function has the same form as an allowed tool.
-    const auto wanted = is_named ? std::vector{choice} : allowed["tools"].items(kToolsMax);
-    std::erase_if(tools, [&](const Field& tool) { return !is_among(tool, wanted); });
+  MemberEdit ending;
+  if (call.is_complete && choice["finish_reason"].text() == "stop") {
+    ending.set("finish_reason", R"("tool_calls")");
   }
-  if (tools.empty()) { choice.complain("requires a call, but tools has no matching function"); }
-  return tools;
+  return with_delta(chunk, choice, delta, ending);
 }
 
 namespace {
@@ -254,4 +202,4 @@ std::string ToolCallNumbers::apply(std::string_view chunk) {
   return MemberEdit().set("choices", '[' + choices + ']').apply(chunk);
 }
 
-}  // namespace murmur::openai
+}  // namespace murmur::calls

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "api/json/json_reader.h"
+#include "api/calls/request.h"
 
-namespace murmur::openai {
+namespace murmur::calls {
 
 /// A tool call that a chat request demands with `tool_choice`: "required", or a function's name.
 /// llama-server ignores the name, and for "required" it allows any text before the call, so small
@@ -30,7 +30,7 @@ class ForcedCall {
 
  private:
   /// The JSON of one answer so far.
-  struct Call {
+  struct Written {
     std::string head;  // everything before its arguments
     std::string name;
     bool is_open = false;  // its arguments have begun
@@ -47,13 +47,8 @@ class ForcedCall {
   explicit ForcedCall(std::string request) : request_(std::move(request)) {}
 
   std::string request_;
-  std::map<std::uint64_t, Call> calls_;  // by the index of the answer
+  std::map<std::uint64_t, Written> calls_;  // by the index of the answer
 };
-
-/// Returns the tools from which the model must call one, by the chat request's `tool_choice`: all
-/// tools for "required", the named one, or those of "allowed_tools". Returns none if it demands no
-/// call. Reports a problem if the request has no such tool.
-[[nodiscard]] std::vector<Field> demanded_tools(const Field& request);
 
 /// Gives the tool calls of a streamed answer different numbers. Clients join pieces with the same
 /// `index`, but some servers (Ollama) send whole calls that all have index 0, or none.
@@ -79,4 +74,4 @@ class ToolCallNumbers {
   std::map<std::uint64_t, Calls> calls_;  // by the answer's index
 };
 
-}  // namespace murmur::openai
+}  // namespace murmur::calls

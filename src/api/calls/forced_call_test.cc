@@ -1,4 +1,4 @@
-#include "api/backends/forced_call.h"
+#include "api/calls/forced_call.h"
 
 #include <gtest/gtest.h>
 
@@ -6,9 +6,8 @@
 #include <boost/json/parse.hpp>
 #include <string>
 
-#include "api/chat/chat_request.h"
 
-namespace murmur::openai {
+namespace murmur::calls {
 namespace {
 
 namespace json = boost::json;
@@ -147,9 +146,10 @@ std::string demanded_by(std::string_view choice) {
   return names;
 }
 
-std::string choice_error(const std::string& body, ApiFormat api_format = ApiFormat::Chat) {
-  const auto head = RequestBody(body).head(api_format);
-  return head ? "taken" : head.error().message;
+std::string choice_error(const std::string& body) {
+  JsonReader reader(body, {});
+  std::ignore = demanded_tools(reader.root());
+  return reader.problem() ? reader.problem()->message : "taken";
 }
 
 TEST(ToolChoice, DemandsACallInThreeForms) {
@@ -176,7 +176,6 @@ TEST(ToolChoice, ADemandForAMissingToolIsRefused) {
   EXPECT_EQ(choice_error(request_with(R"("required")", "[]")), kNone);
   EXPECT_EQ(choice_error(R"({"messages":[],"tool_choice":"required"})"), kNone);
   EXPECT_EQ(choice_error(request_with(R"("required")")), "taken");
-  EXPECT_EQ(choice_error(unknown, ApiFormat::Responses), "taken") << "its tools look different";
 }
 
 std::string chunk_of(const std::string& calls) {
@@ -235,4 +234,4 @@ TEST(ToolCallNumbers, CorrectNumbersStayUnchanged) {
 }
 
 }  // namespace
-}  // namespace murmur::openai
+}  // namespace murmur::calls

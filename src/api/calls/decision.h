@@ -1,0 +1,55 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/calls/questions.h"
+#include "api/calls/request.h"
+
+namespace murmur::calls {
+
+/// What a model may write in one attempt at an answer.
+struct Choice {
+  enum class Kind : std::uint8_t {
+    Own,    ///< whatever it likes
+    Calls,  ///< it begins with its tag for calls, after which it may still refuse
+    Words,
+  };
+  Kind kind = Kind::Own;
+  std::vector<std::string> tools = {};  ///< for Calls
+
+  friend bool operator==(const Choice&, const Choice&) = default;
+};
+
+/// Decides between acting, looking something up and answering, for a request that offers tools. It
+/// changes no call: it only lets the model choose, or choose again, among fewer things.
+/// Each function returns nothing while it waits for an answer to `questions`.
+class Decision {
+ public:
+  /// The request's reader must outlive this.
+  explicit Decision(const Field& request);
+
+  [[nodiscard]] std::optional<Choice> first_choice(Questions& questions);
+  /// Returns `tried` if the calls that it has given may go to the client, or else what to try next.
+  [[nodiscard]] std::optional<Choice> after(const Choice& tried, const std::vector<Call>& calls,
+                                            Questions& questions) const;
+  /// Returns whether after() may take any call back.
+  [[nodiscard]] bool reviews() const { return intent_ != Intent::Unclear; }
+
+ private:
+  [[nodiscard]] bool changes(const Call& call) const;
+  [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
+
+  std::vector<Field> tools_;
+  std::string message_;            // the user's last
+  std::string conversation_;       // all texts, in lower case
+  bool follows_question_ = false;  // of the model's
+  std::vector<Call> earlier_;      // since that message
+  Intent intent_ = Intent::Unclear;
+  std::vector<std::string> readers_;  // a tool of unclear effect is in both lists
+  std::vector<std::string> changers_;
+};
+
+}  // namespace murmur::calls

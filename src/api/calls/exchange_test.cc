@@ -1,0 +1,278 @@
+#include "api/calls/exchange.h"
+
+#include <gtest/gtest.h>
+
+#include <boost/json.hpp>
+#include <deque>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace murmur::calls {
+namespace {
+
+namespace json = boost::json;
+
+constexpr const char* kOffered = R"("tools":[
+    {"type":"function","function":{"name":"unlock","parameters":{"type":"object",
+        "required":["door"],"properties":{"door":{"type":"string"},
+                                          "minutes":{"type":"number","maximum":60}}}}},
+    {"type":"function","function":{"name":"look"}}])";
+constexpr const char* kDegrees = R"(,"response_format":{"type":"json_schema","json_schema":
+    {"schema":{"properties":{"degrees":{"maximum":50,"description":"In Celsius."}}}}})";
+constexpr Means kLocal{.forcing = Forcing::OwnTag};
+constexpr Means kPlan{.forcing = Forcing::OwnTag, .is_plan = true};
+constexpr Means kHelped{.forcing = Forcing::OwnTag, .is_plan = true, .decides = true};
+const Call kUnlock{"c1", "unlock", R"({"door":"front door"})"};
+const Call kLook{"c2", "look", "{}"};
+
+std::string chat(const std::string& question, const std::string& more = "",
+                 const std::string& later = "") {
+  return R"({"messages":[{"role":"user","content":")" + question + "\"}" + later + "]," + kOffered +
+         more + "}";
+}
+
+std::string turn_with(const Call& call, const std::string& result) {
+  return R"(,{"role":"assistant","tool_calls":[)" + to_json(call, 0) +
+         R"(]},{"role":"tool","tool_call_id":")" + call.id + R"(","content":")" + result + "\"}";
+}
+
+struct Attempt {
+  std::string text = {};
+  std::vector<Call> calls = {};
+  std::string finish = "stop";
+};
+
+/// Plays an engine that writes these attempts, and a client.
+struct Played {
+  Played(const std::string& request, const Means& means, std::deque<Attempt> attempts,
+         std::map<std::string, std::string> opinions = {}) {
+    opinions.emplace("unlock: ", "changes");
+    opinions.emplace("look: ", "reads");
+    KnownTools known;
+    Exchange exchange(request, means, known);
+    using Kind = Exchange::Step::Kind;
+    Exchange::Step step = exchange.next();
+    for (; step.kind == Kind::Ask || step.kind == Kind::Write; step = exchange.next()) {
+      if (step.kind == Kind::Ask) {
+        exchange.answer(opinion(json::parse(step.text), opinions));
+      } else {
+        sent.push_back(json::parse(step.text).as_object());
+        write(exchange, attempts.at(sent.size() - 1));
+      }
+    }
+    error = step.text;
+    receive(step.chunks);
+  }
+
+  /// An opinion is the word for the questions that begin with its key.
+  static std::string opinion(const json::value& question,
+                             const std::map<std::string, std::string>& opinions) {
+    const json::string& text = question.at("messages").as_array().back().at("content").as_string();
+    json::array odds;
+    for (const json::value& word : question.at("words").as_array()) {
+      odds.emplace_back(std::ranges::count_if(opinions, [&](const auto& it) {
+        return text.starts_with(it.first) && word.as_string() == it.second;
+      }));
+    }
+    return json::serialize(json::object{{"odds", odds}});
+  }
+
+  void write(Exchange& exchange, const Attempt& attempt) {
+    const auto send = [&](const std::string& delta, const std::string& reason = "null") {
+      if (exchange.has_enough()) { return; }
+      receive(exchange.take(R"({"choices":[{"index":0,"delta":{)" + delta +
+                            R"(},"finish_reason":)" + reason + "}]}"));
+    };
+    send(R"("role":"assistant")");
+    send(R"("content":)" + json::serialize(json::string(attempt.text)));
+    for (std::size_t i = 0; i < attempt.calls.size(); ++i) {
+      const Call& it = attempt.calls[i];
+      send(R"("tool_calls":[)" + to_json({it.id, it.name, it.arguments.substr(0, 1)}, i) + "]");
+      send(R"("tool_calls":[)" + to_json({"", "", it.arguments.substr(1)}, i) + "]");
+    }
+    send("", '"' + attempt.finish + '"');
+  }
+
+  void receive(const std::vector<std::string>& chunks) {
+    for (const std::string& chunk : chunks) {
+      JsonReader reader(chunk, {});
+      const Field choice = reader.root()["choices"].first();
+      role += choice["delta"]["role"].if_text().value_or("");
+      got += choice["delta"]["content"].if_text().value_or("");
+      for (const Field& it : choice["delta"]["tool_calls"].entries()) {
+        got.append(name_of(it)).append(it["function"]["arguments"].text().value());
+        ++pieces;
+      }
+      finish += choice["finish_reason"].if_text().value_or("");
+    }
+  }
+
+  [[nodiscard]] std::string choice_of(std::size_t attempt) const {
+    const json::value* const choice = sent.at(attempt).if_contains("tool_choice");
+    return (choice != nullptr ? std::string(choice->as_string()) : "auto") +
+           json::serialize(sent.at(attempt).at("murmur_calls").at("only"));
+  }
+
+  std::vector<json::object> sent;
+  std::string role, got, finish, error;
+  int pieces = 0;
+};
+
+const std::string kUnlocked = "unlock" + kUnlock.arguments;
+
+TEST(Exchange, IsNeededOnlyWithToolsOrASchema) {
+  KnownTools known;
+  EXPECT_EQ(Exchange::of(R"({"messages":[],"tools":[]})", kPlan, known), nullptr);
+  EXPECT_NE(Exchange::of(chat("Hi"), kPlan, known), nullptr);
+}
+
+TEST(Exchange, TheLocalModelsCallStreamsAndAPlansComesWhole) {
+  const Played local(chat("Open"), kLocal, {{.calls = {kUnlock}}});
+  const Played plan(chat("Open"), kPlan, {{.calls = {kUnlock}}});
+  EXPECT_EQ(std::tuple(local.got, local.pieces), std::tuple(kUnlocked, 2));
+  EXPECT_EQ(std::tuple(plan.got, plan.pieces), std::tuple(kUnlocked, 1));
+  const Call file{"c", "unlock", R"({"door":")" + std::string(3000, 'x') + "\"}"};
+  EXPECT_EQ(Played(chat("Open"), kPlan, {{.calls = {kLook, file}}}).got,
+            "look{}unlock" + file.arguments);
+}
+
+TEST(Exchange, ARefusalIsFollowedByWords) {
+  const Played played(chat("A joke?"), kLocal, {{}, {.text = "Knock knock."}});
+  EXPECT_EQ(played.choice_of(1), "none[]");
+  EXPECT_EQ(played.sent[1].at("tools"), played.sent[0].at("tools"));
+  EXPECT_EQ(played.role + played.got + played.finish, "assistantKnock knock.stop");
+}
+
+TEST(Exchange, ACutCallIsNoCall) {
+  const Call cut{"c3", "unlock", R"({"door":"ba)"};
+  const Played played(chat("Open"), kPlan, {{.calls = {kUnlock, cut}, .finish = "length"}});
+  EXPECT_EQ(played.got + played.finish, kUnlocked + "length");
+}
+
+TEST(Exchange, OnlyTheFirstCallPassesIfTheClientForbidsSeveral) {
+  const Attempt two{.calls = {kUnlock, kLook}};
+  EXPECT_EQ(Played(chat("Open"), kLocal, {two}).got, kUnlocked + "look{}");
+  EXPECT_EQ(Played(chat("Open", R"(,"parallel_tool_calls":false)"), kLocal, {two}).got, kUnlocked);
+}
+
+TEST(Exchange, TheSchemaWaitsUntilTheModelWantsWords) {
+  const Played calls(chat("Warm?", kDegrees), kLocal, {{.text = "I look.", .calls = {kLook}}});
+  EXPECT_FALSE(calls.sent[0].contains("response_format"));
+  EXPECT_EQ(calls.got, "look{}");
+  for (const std::string& words : {std::string("It is warm."), std::string(300, 'a')}) {
+    const Played played(chat("Warm?", kDegrees), kLocal, {{words}, {R"({"degrees":20})"}});
+    EXPECT_TRUE(played.sent.at(1).contains("response_format"));
+    EXPECT_EQ(played.got + played.finish, R"({"degrees":20}stop)");
+  }
+}
+
+TEST(Exchange, AValueBeyondItsLimitIsAnError) {
+  const Call call{"c", "unlock", R"({"door":"back","minutes":"90"})"};
+  const Played played(chat("Open"), kPlan, {{.calls = {call}}});
+  EXPECT_NE(played.error.find(R"(unlock breaks its schema at /minutes, by "maximum")"),
+            std::string::npos);
+  EXPECT_EQ(played.got + played.finish, "");
+  EXPECT_NE(Played(chat("Warm?", kDegrees), kPlan, {{"Yes"}, {R"({"degrees":68})"}}).error, "");
+}
+
+TEST(Exchange, AForcedCallThatBreaksItsSchemaIsWrittenAgainAsJson) {
+  const Played played(chat("Open", R"(,"tool_choice":{"function":{"name":"unlock"}})"), kHelped,
+                      {{.calls = {{"c", "unlock", "{}"}}},
+                       {R"({"name":"unlock","arguments":)" + kUnlock.arguments + "}"}});
+  EXPECT_EQ(played.choice_of(0), R"(required["unlock"])");
+  EXPECT_EQ(played.sent[0].at("murmur_calls").at("may_refuse"), false);
+  EXPECT_EQ(played.got + played.finish, kUnlocked + "tool_calls");
+}
+
+TEST(Exchange, APlanLetsAModelThatRepeatsItsCallChooseOnceMore) {
+  const std::string request = chat("Open", "", turn_with(kUnlock, "ok"));
+  const Attempt again{.calls = {{"c9", "unlock", R"({ "door": "front door" })"}}};
+  EXPECT_EQ(Played(request, kPlan, {again, {"Done."}}).got, "Done.");
+  EXPECT_EQ(Played(request, kPlan, {again, {.calls = {kUnlock}}}).got, kUnlocked);
+  EXPECT_EQ(Played(request, kPlan, {{.calls = {kLook}}}).got, "look{}");
+  EXPECT_EQ(Played(request, kLocal, {again}).sent.size(), 1U);
+  const std::string asked_again =
+      chat("Open", "", turn_with(kUnlock, "ok") + R"(,{"role":"user","content":"Again"})");
+  EXPECT_EQ(Played(asked_again, kPlan, {again}).sent.size(), 1U);
+}
+
+TEST(Decision, ACommandBeginsWithACallOfAToolThatChangesSomething) {
+  const Played played(chat("Open the Front Door"), kHelped, {{.calls = {kUnlock}}},
+                      {{"Open", "request"}});
+  EXPECT_EQ(played.choice_of(0), R"(required["unlock"])");
+  EXPECT_EQ(played.got, kUnlocked);
+  const Played later(chat("Open the front door", "", turn_with(kUnlock, "ok")), kHelped,
+                     {{"It is open."}}, {{"Open", "request"}});
+  EXPECT_EQ(later.choice_of(0), "auto[]");
+}
+
+TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
+  for (const char* const intent : {"prohibition", "remark"}) {
+    const Played played(chat("Not the front door"), kHelped, {{.calls = {kUnlock}}, {"Fine."}},
+                        {{"Not", intent}});
+    EXPECT_EQ(played.choice_of(1) + played.got, "none[]Fine.");
+  }
+  const Played asked(chat("Is the front door open?"), kHelped,
+                     {{.calls = {kUnlock}}, {.calls = {kLook}}},
+                     {{"Is", "question"}, {"Message", "yes"}});
+  EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
+}
+
+TEST(Decision, ACallOnAnotherThingIsTakenBack) {
+  const std::string request = chat("Open the safe", "", turn_with(kLook, "There is a front door."));
+  for (const std::string verdict : {"yes", "no"}) {
+    const Played played(request, kHelped, {{.calls = {kUnlock}}, {"There is none."}},
+                        {{"Open", "request"}, {"Message", verdict}});
+    EXPECT_EQ(played.got, verdict == "yes" ? kUnlocked : "There is none.");
+  }
+}
+
+TEST(Decision, AModelThatHasToMakeAValueUpMayLookFirst) {
+  const Played played(chat("Open the door for Bob"), kHelped,
+                      {{.calls = {{"c", "unlock", R"({"door":"d-17"})"}}}, {.calls = {kLook}}},
+                      {{"Open", "request"}});
+  EXPECT_EQ(played.choice_of(1) + played.got, "auto[]look{}");
+}
+
+TEST(Decision, IsLeftToTheModelWhereItCannotHelp) {
+  const auto is_own = [](const std::string& request, const Means& means,
+                         const std::map<std::string, std::string>& opinions) {
+    const Played played(request, means, {{.calls = {kUnlock}}}, opinions);
+    return played.choice_of(0) + played.got == "auto[]" + kUnlocked;
+  };
+  EXPECT_TRUE(is_own(chat("Not"), kPlan, {{"Not", "prohibition"}}));
+  EXPECT_TRUE(is_own(chat("Not"), kHelped, {{"Not", "prohibition"}, {"look: ", "terminal"}}));
+  EXPECT_TRUE(is_own(chat("When Bob rings, open"), kHelped, {{"When", "if"}}));
+  EXPECT_TRUE(is_own(chat("No word of the question fits"), kHelped, {}));
+  EXPECT_TRUE(is_own(chat("Open", "", R"(,{"role":"assistant","content":"Which door?"},
+      {"role":"user","content":"The blue one"})"),
+                     kHelped, {{"The", "remark"}}));
+}
+
+TEST(Readable, ResultsStandInTheOrderOfTheirCallsWhichHaveLetters) {
+  const std::string calls = to_json({"a", "look", R"({"at":"K\u00e4se \u0022"})"}, 0) + "," +
+                            to_json({"b", "look", R"({"n": 1.10})"}, 1);
+  const json::value messages =
+      json::parse(
+          readable(chat("Look", "", R"(,{"role":"assistant","tool_calls":[)" + calls + R"(]},
+          {"role":"tool","tool_call_id":"b","content":"B"},
+          {"role":"tool","tool_call_id":"a","content":"\\u00e4"})"),
+                   false))
+          .at("messages");
+  EXPECT_EQ(messages.at_pointer("/1/tool_calls/0/function/arguments"), R"({"at":"Käse \""})");
+  EXPECT_EQ(messages.at_pointer("/1/tool_calls/1/function/arguments"), R"({"n": 1.10})");
+  EXPECT_EQ(messages.at_pointer("/2/content"), "\\u00e4");
+  EXPECT_EQ(messages.at_pointer("/3/content"), "B");
+}
+
+TEST(Readable, TheModelSeesWhatFieldsMeanAndAPlansToolsInOneOrder) {
+  EXPECT_EQ(readable(chat("Warm?"), false), chat("Warm?"));
+  const json::value body = json::parse(readable(chat("Warm?", kDegrees), true));
+  EXPECT_EQ(body.at_pointer("/messages/0/content"),
+            "Warm?\n\nAnswer in JSON. Its fields mean:\n- degrees: In Celsius.");
+  EXPECT_EQ(body.at_pointer("/tools/0/function/name"), "look");
+}
+
+}  // namespace
+}  // namespace murmur::calls

@@ -1,0 +1,186 @@
+#include "api/calls/questions.h"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+#include <span>
+#include <tuple>
+#include <utility>
+
+#include "base/hash.h"
+#include "base/text.h"
+
+namespace murmur::calls {
+namespace {
+
+using Example = std::pair<std::string_view, std::string_view>;
+
+constexpr std::string_view kAboutMessage =
+    "Classify each message that a user sends to an assistant. Reply with one word.\n"
+    "request: the user wants the assistant to do, stop or change something now, also if "
+    "it is said politely or indirectly.\n"
+    "question: the user wants information, advice, a calculation or a text.\n"
+    "prohibition: the user says that something should not be done.\n"
+    "remark: the user only tells or quotes something.\n"
+    "if: the user wants something done only under a condition.";
+constexpr std::string_view kIntents = R"(["request","if","question","prohibition","remark"])";
+constexpr auto kMessages = std::to_array<Example>({
+    {"Archive these mails.", "request"},
+    {"Is the printer still running?", "question"},
+    {"Bitte lösche die Datei nicht.", "prohibition"},
+    {"My boss wrote \"cancel the booking\" in his note.", "remark"},
+    {"Would you mind stopping the upload?", "request"},
+    {"If the disk is full, empty the bin.", "if"},
+    {"Que signifie « ferme la fenêtre » ?", "question"},
+    {"I never told you to send it.", "prohibition"},
+    {"Detén la descarga y apaga el portátil.", "request"},
+    {"Find the median of 3, 8 and 9.", "question"},
+    {"No reminder for that, thank you.", "prohibition"},
+    {"Schreib Anna auf die Gästeliste.", "request"},
+    {"Ayer le dije que imprimiera el informe.", "remark"},
+    {"Buch den Flug, wenn er unter 90 Euro kostet.", "if"},
+    {"Könntest du das Fenster minimieren?", "request"},
+    {"Ne redémarre jamais le serveur.", "prohibition"},
+    {"Write a poem that begins with \"Stop the clock\".", "question"},
+    {"Alarm off.", "request"},
+});
+
+constexpr std::string_view kAboutTool =
+    "Classify each tool by what it does. Reply with one word.\n"
+    "reads: it only finds, calculates or returns information.\n"
+    "changes: it changes, sends, starts or stops something.\n"
+    "terminal: it runs command lines.";
+constexpr std::string_view kEffects = R"(["reads","changes","terminal"])";
+constexpr auto kTools = std::to_array<Example>({
+    {"send_mail: Sends a mail to a person.", "changes"},
+    {"order_status: Tells where an order is.", "reads"},
+    {"sh: Runs a command and returns its output.", "terminal"},
+    {"SlideBack: Shows the slide before", "changes"},
+    {"convert: Converts miles to kilometres.", "reads"},
+    {"find_and_print: Finds a file and prints it", "changes"},
+    {"simulate_loan: Generates the payments of a loan.", "reads"},
+    {"CartPut: Put an item into the cart", "changes"},
+});
+
+constexpr std::string_view kAboutCall =
+    "An assistant has chosen a call of a tool for a user's message. Is that the right "
+    "tool, used on the thing that the user means? Reply with yes or no.";
+constexpr auto kCalls = std::to_array<Example>({
+    {"Message: How far is the moon?\n"
+     "Tool: Returns the distance between two cities.\n"
+     "Call: city_distance {\"from\":\"Earth\",\"to\":\"Moon\"}",
+     "no"},
+    {"Message: Find me a cheap hotel in Rome.\n"
+     "Tool: Searches for hotels.\n"
+     "Call: search_hotels {\"city\":\"Rome\"}",
+     "yes"},
+    {"Message: Starte den Scanner neu.\n"
+     "Tool: Restarts a machine.\n"
+     "Call: restart {\"name\":\"Drucker\"}",
+     "no"},
+    {"Message: Apaga el portátil.\n"
+     "Tool: Shuts a machine down.\n"
+     "Call: shut_down {\"name\":\"Laptop\"}",
+     "yes"},
+    {"Message: What is the volume of a cube of side 3?\n"
+     "Tool: Calculates the area of a square.\n"
+     "Call: square_area {\"side\":3}",
+     "no"},
+    {"Message: Who won the cup in 2010, and in 2014?\n"
+     "Tool: Returns the results of a tournament.\n"
+     "Call: results {\"year\":2010}",
+     "yes"},
+});
+
+std::string question_with(std::string_view instruction, std::span<const Example> examples,
+                          std::string_view text, std::string_view words) {
+  JsonWriter out;
+  const auto add = [&](std::string_view role, std::string_view content) {
+    out.begin_object().member("role", role).member("content", content).end_object();
+  };
+  out.begin_object().key("words").raw(words).key("messages").begin_array();
+  add("system", instruction);
+  for (const auto& [said, word] : examples) {
+    add("user", said);
+    add("assistant", word);
+  }
+  add("user", text);
+  return out.end_array().end_object().take();
+}
+
+std::string description_of(const Field& tool) {
+  constexpr std::size_t kBytesMax = 200;
+  const auto text = tool.child("function").child("description").if_text();
+  return std::string(utf8_prefix(text.value_or(""), kBytesMax));
+}
+
+}  // namespace
+
+const std::vector<double>* Questions::odds_for(std::string question) {
+  const auto found = answers_.find(question);
+  if (found != answers_.end()) { return &found->second; }
+  open_ = std::move(question);
+  return nullptr;
+}
+
+bool Questions::answer(std::string_view reply) {
+  constexpr double kLeastShare = 0.02;
+  JsonReader reader(reply, {});
+  std::vector<double> odds;
+  for (const Field& it : reader.root().child("odds").entries()) {
+    odds.push_back(it.if_number().value_or(0));
+  }
+  const double sum = std::accumulate(odds.begin(), odds.end(), 0.0);
+  if (sum < kLeastShare || odds.size() != JsonReader(open_, {}).root()["words"].size()) {
+    open_.clear();
+    return false;
+  }
+  for (double& it : odds) { it /= sum; }
+  answers_[std::exchange(open_, {})] = std::move(odds);
+  return true;
+}
+
+std::optional<Intent> Questions::intent_of(std::string_view message) {
+  constexpr double kLikely = 0.4;  // sentences that ask for no action stay well below
+  const auto* const odds = odds_for(question_with(kAboutMessage, kMessages, message, kIntents));
+  if (odds == nullptr) { return std::nullopt; }
+  const auto [command, condition, question, prohibition, remark] =
+      std::tie((*odds)[0], (*odds)[1], (*odds)[2], (*odds)[3], (*odds)[4]);
+  if (command >= kLikely) { return Intent::Command; }
+  if (command + condition >= kLikely) { return Intent::Unclear; }
+  if (question >= std::max(prohibition, remark)) { return Intent::Question; }
+  return prohibition >= remark ? Intent::Prohibition : Intent::Remark;
+}
+
+std::optional<Effect> Questions::effect_of(const Field& tool) {
+  constexpr double kSure = 0.8;
+  constexpr double kVerySure = 0.95;
+  constexpr std::size_t kKnownMax = 4096;
+  const std::string text = std::string(name_of(tool)) + ": " + description_of(tool);
+  TraceHash hash;
+  hash.add(owner_);
+  hash.add(text);
+  if (const auto known = known_.find(hash.value()); known != known_.end()) { return known->second; }
+  const auto* const odds = odds_for(question_with(kAboutTool, kTools, text, kEffects));
+  if (odds == nullptr) { return std::nullopt; }
+  if (known_.size() == kKnownMax) { known_.clear(); }
+  const auto [reads, changes, runs] = std::tie((*odds)[0], (*odds)[1], (*odds)[2]);
+  // To take a tool for harmless is the worse mistake.
+  Effect effect = reads >= kVerySure ? Effect::Reads : Effect::Unclear;
+  if (changes >= kSure) { effect = Effect::Changes; }
+  if (runs >= kSure) { effect = Effect::Any; }
+  return known_[hash.value()] = effect;
+}
+
+std::optional<bool> Questions::serves(std::string_view message, const Field& tool,
+                                      const Call& call) {
+  constexpr double kLikely = 0.5;
+  constexpr std::size_t kArgumentBytesMax = 200;
+  const std::string text = "Message: " + std::string(message) + "\nTool: " + description_of(tool) +
+                           "\nCall: " + call.name + " " +
+                           std::string(utf8_prefix(call.arguments, kArgumentBytesMax));
+  const auto* const odds = odds_for(question_with(kAboutCall, kCalls, text, R"(["yes","no"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kLikely);
+}
+
+}  // namespace murmur::calls

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/calls/request.h"
+
+// The questions of one token on which a plan's decision rests. Each is a small chat of examples,
+// apart from the client's conversation: among many tools, a small model takes every sentence for a
+// command. docs/research/acting.md has the measurements.
+
+namespace murmur::calls {
+
+enum class Intent : std::uint8_t {
+  Unclear,  ///< also a command with a condition, which begins with reading
+  Command,
+  Question,
+  Prohibition,
+  Remark,
+};
+enum class Effect : std::uint8_t {
+  Reads,
+  Changes,
+  Unclear,
+  Any,  ///< it runs commands or code
+};
+
+/// What one model has said about tools, by a hash of the owner and the question.
+using KnownTools = std::map<std::uint64_t, Effect>;
+
+/// Holds the model's answers. A function that needs a further one returns nothing, and open() then
+/// returns its question.
+class Questions {
+ public:
+  /// `known` must outlive this.
+  Questions(KnownTools& known, std::uint64_t owner) : known_(known), owner_(owner) {}
+
+  [[nodiscard]] std::optional<Intent> intent_of(std::string_view message);
+  [[nodiscard]] std::optional<Effect> effect_of(const Field& tool);
+  [[nodiscard]] std::optional<bool> serves(std::string_view message, const Field& tool,
+                                           const Call& call);
+
+  /// Returns the body of the question, which has `messages` and the `words` that may answer it.
+  [[nodiscard]] const std::string& open() const { return open_; }
+  /// Takes the engine's reply, {"odds": [...]}. Returns false if it has none, or if the model would
+  /// rather write another word.
+  bool answer(std::string_view reply);
+
+ private:
+  const std::vector<double>* odds_for(std::string question);
+
+  KnownTools& known_;
+  std::uint64_t owner_;
+  std::map<std::string, std::vector<double>> answers_;  // each adds up to 1
+  std::string open_;
+};
+
+}  // namespace murmur::calls

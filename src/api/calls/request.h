@@ -1,0 +1,57 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
+
+// What a chat completion says about tools and schemas. Each function requires a JSON object.
+
+namespace murmur::calls {
+
+using openai::Field;
+using openai::JsonReader;
+using openai::JsonWriter;
+using openai::MemberEdit;
+
+inline constexpr JsonReader::Limits kCallLimits{.depth = 128, .values = 2'000'000};
+
+struct Call {
+  std::string id;  ///< empty in all pieces of a streamed call but the first, like the name
+  std::string name;
+  std::string arguments;  ///< JSON, once the call is complete
+};
+/// Returns the call as an entry of `tool_calls` in a chunk.
+[[nodiscard]] std::string to_json(const Call& call, std::size_t index);
+/// Returns a chunk with its only choice and that one's delta changed.
+[[nodiscard]] std::string with_delta(std::string_view chunk, const Field& choice,
+                                     const MemberEdit& delta, MemberEdit of_choice = {});
+
+[[nodiscard]] std::string_view name_of(const Field& tool);
+/// Returns whether the model decides about calls, so that it must see the tools.
+[[nodiscard]] bool offers_tools(const Field& request);
+/// Returns the tools that `tool_choice` lets the model call: none, the named one, those of
+/// "allowed_tools", or all.
+[[nodiscard]] std::vector<Field> allowed_tools(const Field& request);
+/// Returns the same if `tool_choice` demands a call, and otherwise none. Reports a problem if the
+/// request has no such tool.
+[[nodiscard]] std::vector<Field> demanded_tools(const Field& request);
+/// Returns the schema of the answer, in any of the forms that llama-server takes; it may be
+/// missing.
+[[nodiscard]] Field answer_schema(const Field& request);
+/// Returns the calls whose results end the conversation; none after a message of the user.
+[[nodiscard]] std::vector<Call> last_calls(const Field& request);
+
+/// Returns the request as a model should read it. Results stand in the order of their calls, since
+/// few templates show ids. Earlier calls have letters in place of escapes. The last question
+/// explains the fields of the answer's schema. With `sorts_tools`, those are in the order of their
+/// names, so that a client that shuffles them keeps its cache.
+[[nodiscard]] std::string readable(std::string request, bool sorts_tools);
+/// Returns the request with a paragraph at the end of its last message, so that all before it stays
+/// in the cache.
+[[nodiscard]] std::string with_note(std::string_view request, std::string_view note);
+
+}  // namespace murmur::calls
