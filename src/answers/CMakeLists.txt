@@ -13,3 +13,4 @@ foreach(language IN ITEMS English Chinese Japanese Russian Arabic Hindi Korean T
   string(TOLOWER ${language} file)
   murmur_embed(answers exam/questions/${file}.txt moa::exam::k${language}Text)
 endforeach()
+murmur_embed(answers exam/questions/calls.txt moa::exam::kCallCasesText)

@@ -4,6 +4,7 @@
 //   exam     TOPIC  NODE  MODEL  PARAMETERS  RIGHT  ANSWERS
 //   verdict  TOPIC  NODE  MODEL  PARAMETERS  RIGHT  ANSWERS
 //   since    TOPIC  NODE  MODEL  PARAMETERS  0      ANSWERS THAT MAKE UP FOR WRONG ONES
+//   calls    open   NODE  MODEL  PARAMETERS  ITS MARKS IN THE EXAM'S PART ON CALLS
 //
 // A TOPIC is "number", or "number/chinese" in another script than Latin.
 #include <string>
@@ -20,6 +21,7 @@ constexpr std::string_view kComparisonLine = "2";
 constexpr std::string_view kExamLine = "exam";
 constexpr std::string_view kVerdictLine = "verdict";
 constexpr std::string_view kSinceLine = "since";
+constexpr std::string_view kCallsLine = "calls";
 
 std::string stored_name_of(Topic topic) {
   constexpr std::array<std::string_view, kWantedCount> kNames{"open", "fact", "number", "option"};
@@ -86,6 +88,9 @@ std::string Reliability::to_text() const {
     append_scores(kExamLine, source, results.exam, text);
     append_scores(kVerdictLine, source, results.verdicts, text);
     append_scores(kSinceLine, source, results.since_wrong, text);
+    if (results.call_marks.empty()) { continue; }
+    text.append(kCallsLine).append("\t").append(stored_name_of({})).append(fields_of(source));
+    text += '\t' + results.call_marks + '\n';
   }
   return text;
 }
@@ -101,6 +106,9 @@ Reliability Reliability::from_text(std::string_view text) {
     if (name == kExamLine) { reliability.read_score(&Results::exam, *topic, line); }
     if (name == kVerdictLine) { reliability.read_score(&Results::verdicts, *topic, line); }
     if (name == kSinceLine) { reliability.read_score(&Results::since_wrong, *topic, line); }
+    if (Source source; name == kCallsLine && read_field(line, source)) {
+      reliability.results_of(source).call_marks = take_before(line, "\t");
+    }
   }
   reliability.learn();
   return reliability;
