@@ -316,6 +316,9 @@ std::function<void()> ModelTable::start(openai::NamedJob job, http::ReplySink& s
     }
   }
   if (!is_ready) { sink.on_progress({.layer = 0, .loading = true}); }
+  if (auto* const propose = std::get_if<wire::Propose>(&job.work)) {
+    propose->sampling.decides_calls = false;  // only plans help
+  }
   ClientLink& clients = entry.driver.clients();
   const bool is_batch = std::visit([](const auto& it) { return it.is_background; }, job.work);
   const RequestId request = plain != nullptr

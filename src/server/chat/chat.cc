@@ -185,6 +185,7 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
     narrow(plan.custody, prompt::Audience::Device);
   }
   if (plan_named(model, {})) { narrow(plan.custody, audience_of(plan, asked->murmur.supervisor)); }
+  if (!plan_named(model, {})) { asked->chat.sampling.decides_calls = false; }  // only plans help
   plan.streams = asked->head.stream;
   plan.wants_thoughts = asked->wants_thoughts;
   plan.client = place.client;

@@ -45,6 +45,7 @@ TEST_F(FormTest, TheFormIsPassedOnWithTheRun) {
   ASSERT_NE(service_.chat.form, nullptr);
   EXPECT_EQ(service_.chat.form->fields, R"("tools":[{"type":"function"}])");
   EXPECT_EQ(service_.chat.form->choices, 3U);
+  EXPECT_EQ(service_.chat.sampling.decides_calls, std::nullopt) << "the exam decides";
 }
 
 TEST_F(FormTest, TheLocalModelWritesMoreAnswersThanItHasSlotsInTurn) {
@@ -55,6 +56,7 @@ TEST_F(FormTest, TheLocalModelWritesMoreAnswersThanItHasSlotsInTurn) {
   EXPECT_EQ(service_.asked_plan.layers, 0U) << "no other node is asked";
   ASSERT_NE(service_.chat.form, nullptr);
   EXPECT_EQ(service_.chat.form->choices, 2U);
+  EXPECT_EQ(service_.chat.sampling.decides_calls, false) << "only plans help with calls";
 }
 
 TEST_F(FormTest, AToolCallIsStreamedUnderTheRunsName) {
