@@ -86,7 +86,8 @@ void Examiner::settle(Instant now, Effects& out) {
 void Examiner::look(Instant now, Effects& out) {
   const std::vector<moa::Member> members = examinees_of(node_, now);
   const moa::Reliability& reliability = node_.members.reliability();
-  Situation situation{sources_of(members), reliability.recorded(), node_.members.scripts().size()};
+  Situation situation{sources_of(members), reliability.recorded(), node_.members.scripts().size(),
+                      has_calls_left()};
   if (situation == done_with_) { return; }
   count_questions();
   bool is_needed = false;
@@ -98,7 +99,13 @@ void Examiner::look(Instant now, Effects& out) {
     }
     const std::vector<moa::Topic> topics = topics_for(situation.members[i]);
     std::optional<moa::ThinkingTrial> turn;
-    if (const auto topic = moa::next_exam_topic(reliability, situation.members, i, topics)) {
+    const auto topic = moa::next_exam_topic(reliability, situation.members, i, topics);
+    // The first round comes first, because every answer depends on it. Further ones can take hours.
+    const bool is_in_first_round =
+        topic && reliability.exam_of(situation.members[i], *topic).answers < kExam.round;
+    if (member.own && situation.has_calls_left && !is_in_first_round) {
+      turn = {{.has_tools = true}};
+    } else if (topic) {
       turn = {*topic};
     } else if (member.can_think && moa::is_exam_over(reliability, situation.members, i, topics)) {
       turn = moa::next_thinking_trial(reliability, situation.members, i);
@@ -145,6 +152,7 @@ std::vector<moa::Topic> Examiner::topics_for(const moa::Source& member) const {
 }
 
 void Examiner::ask(Instant now, const moa::Member& member, moa::ThinkingTrial turn, Effects& out) {
+  if (turn.topic.has_tools) { return ask_for_calls(now, out); }
   const moa::Source source = turn.thinks ? moa::while_thinking(member.source()) : member.source();
   const std::uint32_t number = node_.members.reliability().exam_of(source, turn.topic).answers;
   std::optional<moa::ExamQuestion> question = questions_(turn.topic, number);
@@ -177,6 +185,21 @@ void Examiner::ask(Instant now, const moa::Member& member, moa::ThinkingTrial tu
   open_.emplace(member.node, std::move(open));
 }
 
+bool Examiner::has_calls_left() const {
+  return !node_.engine.lacks_tools &&
+         node_.members.call_marks().size() < moa::call_question_count();
+}
+
+void Examiner::ask_for_calls(Instant now, Effects& out) {
+  const auto number = static_cast<std::uint32_t>(node_.members.call_marks().size());
+  prompt::ChatGeneration chat = moa::call_question(number);
+  if (auto& most = chat.sampling.max_tokens; most && conduct_[node_.self.id].thinks) {
+    *most += kExam.thinking_tokens;
+  }
+  ask_own_model(now, {{}, {.has_tools = true}, number, {}, now + kExam.answer_time},
+                std::move(chat), out);
+}
+
 void Examiner::ask_own_model(Instant now, OpenQuestion open, prompt::ChatGeneration chat,
                              Effects& out) {
   if (const ExamAnswers::Kept* const kept = answers_.find(chat)) {
@@ -203,6 +226,9 @@ void Examiner::add_text(NodeId member, const prompt::Delta& delta) {
   if (found == open_.end()) { return; }
   std::string& text = found->second.text;
   if (text.size() + delta.text.size() <= moa::kProposalBytesMax) { text += delta.text; }
+  if (found->second.topic.has_tools && delta.event) {
+    moa::add_tools_called(*delta.event, found->second.called);
+  }
 }
 
 void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end) {
@@ -210,8 +236,9 @@ void Examiner::end(Instant now, NodeId member, const prompt::GenerationEnd& end)
   if (!open) { return; }
   if (member != node_.self.id) { node_.peers.heard(member, end); }
   look_at_ = now;
-  const bool needs_more_tokens =
-      is_cut_in_thoughts(open.mapped().text, end) && !std::exchange(conduct_[member].thinks, true);
+  const bool needs_more_tokens = open.mapped().called.empty() &&
+                                 is_cut_in_thoughts(open.mapped().text, end) &&
+                                 !std::exchange(conduct_[member].thinks, true);
   if (!needs_more_tokens) { grade(now, member, open.mapped()); }
 }
 
@@ -223,8 +250,12 @@ void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects&
   // Only these failures are the model's. Others may be its server's, and pass.
   const bool is_too_slow =
       kind == FailureKind::DeadlineExceeded && std::exchange(conduct.was_late, true);
-  if (is_too_slow || kind == FailureKind::ContextExceeded) {
+  // A server may refuse all tools, or fail to read a call. That must not hold up the exam.
+  const bool cannot_call = open.mapped().topic.has_tools && conduct.failures > 0 &&
+                           (kind == FailureKind::BadRequest || kind == FailureKind::EngineFailed);
+  if (is_too_slow || cannot_call || kind == FailureKind::ContextExceeded) {
     open.mapped().text.clear();
+    open.mapped().has_failed = true;
     look_at_ = now;
     return grade(now, member, open.mapped());
   }
@@ -246,6 +277,12 @@ void Examiner::fail(Instant now, NodeId member, const Failure& failure, Effects&
 void Examiner::grade(Instant now, NodeId member, const OpenQuestion& open) {
   Conduct& conduct = conduct_[member];
   conduct = {.thinks = conduct.thinks};
+  if (open.topic.has_tools) {
+    if (node_.members.call_marks().size() != open.number) { return; }  // it has another model now
+    const moa::CallMark mark =
+        open.has_failed ? moa::CallMark::Wrong : moa::call_mark(open.number, open.called);
+    return node_.members.learn_call_mark(static_cast<char>(mark));
+  }
   // A peer that was named by hand shows its model only by answering. That may be a known one.
   moa::Source source = node_.members.source_of(now, member);
   if (open.thinks) { source = moa::while_thinking(std::move(source)); }
@@ -262,6 +299,7 @@ std::vector<moa::Source> Examiner::examinees(Instant now) const {
 ExamState Examiner::state_of(const moa::Source& member, std::vector<moa::Source> members) const {
   const bool is_spared = member.node.empty() && !may_examine_own_model(node_);
   if (!questions_ || is_spared) { return ExamState::Off; }
+  if (member.node.empty() && has_calls_left()) { return ExamState::Open; }
   const auto index = static_cast<std::size_t>(std::ranges::find(members, member) - members.begin());
   if (index == members.size()) { members.push_back(member); }
   const bool is_over =

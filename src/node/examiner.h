@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "answers/exam/calls.h"
 #include "answers/exam/generated.h"
 #include "answers/exam/schedule.h"
 #include "base/ids.h"
@@ -22,7 +23,7 @@ enum class ExamState : std::uint8_t { Off, Open, Done };
 
 /// Examines the node's own model and those of its peers while the node has nothing else to do
 /// (docs/dev/answering.md). Each member has at most one open question; answers/exam/schedule.h
-/// chooses it.
+/// chooses it. Only the own model takes the part on calls, because only its engine gives the help.
 class Examiner {
  public:
   /// Without `questions`, it does nothing. `answers` must outlive it.
@@ -59,6 +60,8 @@ class Examiner {
     Instant due;
     std::string text = {};
     bool thinks = false;  ///< it is a moa::ThinkingTrial with thoughts
+    moa::ToolsCalled called = {};
+    bool has_failed = false;
   };
   /// How a member has behaved in this exam.
   struct Conduct {

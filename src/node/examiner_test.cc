@@ -34,7 +34,7 @@ class Exam : public ::testing::Test {
                               .exam = numbered_question});
     jobs_.clear();
     calls_.clear();
-    tell(EngineReady{.model = "small-1b"});
+    tell(EngineReady{.model = "small-1b", .lacks_tools = true});
   }
 
   void tell(const Input& input) {
@@ -186,7 +186,7 @@ TEST_F(Exam, AModelThinksOnlyWhereThatHelpedInItsExam) {
   const auto chat_of = [](const StartJob& job) {
     return std::get<prompt::ChatGeneration>(*job.generation);
   };
-  tell(EngineReady{.model = "small-1b", .can_think = true});
+  tell(EngineReady{.model = "small-1b", .can_think = true, .lacks_tools = true});
   for (int i = 0; i < 1000 && !(jobs_.empty() && calls_.empty()); ++i) {
     if (!calls_.empty()) { peer_says("no"); }
     if (jobs_.empty()) { continue; }
@@ -366,6 +366,111 @@ TEST_F(Exam, AUsersVerdictCountsOnceForTheWriter) {
   EXPECT_EQ(verdicts(), moa::Score{});
   tell(VerdictGiven{requests_.next(), RunId{run.value + 1}, true});
   EXPECT_TRUE(std::holds_alternative<Failure>(ordered<ReplyEnd>()->end));
+}
+
+/// The model can call tools, and has answered its first round.
+class ExamOnCalls : public Exam {
+ protected:
+  ExamOnCalls() {
+    tell(EngineReady{.model = "small-1b"});
+    for (int i = 0; i < 24; ++i) { own_says("yes"); }
+  }
+
+  [[nodiscard]] const prompt::ChatGeneration& chat() const {
+    return std::get<prompt::ChatGeneration>(*jobs_.at(0).generation);
+  }
+
+  /// Answers with words one way, and starts a timer the other way, which few cases want.
+  void answer_calls(bool is_rash_with_help, std::uint32_t count = moa::call_question_count()) {
+    for (std::uint32_t i = 0; i < count; ++i) {
+      if (chat().sampling.decides_calls == is_rash_with_help) {
+        const auto call = std::make_shared<const std::string>(R"({"name":"start_timer"})");
+        tell(Generated{jobs_.front().job, {.event = call}});
+      }
+      own_says("");
+    }
+  }
+
+  void own_fails(FailureKind kind) {
+    const JobId job = jobs_.at(0).job;
+    jobs_.pop_front();
+    tell(JobEnded{job, Failure{kind, "it failed"}});
+    wait(10s);
+  }
+
+  /// Returns what the engine is told about the help, for a chat of a user or of a peer.
+  std::optional<bool> help_for(bool is_peer, std::optional<bool> wanted = {}) {
+    prompt::ChatGeneration asked = moa::call_question(0);
+    asked.sampling.decides_calls = wanted;
+    if (is_peer) {
+      tell(ProposalAsked{requests_.next(),
+                         {.prompt = asked.prompt,
+                          .sampling = asked.sampling,
+                          .time_left = 9s,
+                          .is_answer = true,
+                          .form = asked.form}});
+    } else {
+      tell(PromptSubmitted{requests_.next(), asked, {.layers = 0}});
+    }
+    if (chat().is_background) { own_says(""); }  // the exam gives way
+    const std::optional<bool> help = chat().sampling.decides_calls;
+    own_says("Done.");
+    return help;
+  }
+};
+
+TEST_F(ExamOnCalls, AModelThatGainsGetsTheHelpWhoeverAsks) {
+  answer_calls(false);
+  EXPECT_TRUE(jobs_.empty());
+  EXPECT_EQ(help_for(false), true);
+  EXPECT_EQ(help_for(true), true);
+  EXPECT_EQ(help_for(false, false), false) << "a model that was asked by its name";
+}
+
+TEST_F(ExamOnCalls, AModelThatTheHelpHurtsDoesNotGetIt) {
+  answer_calls(true);
+  EXPECT_EQ(help_for(false), false);
+  EXPECT_EQ(help_for(true), false);
+}
+
+TEST_F(ExamOnCalls, TheVerdictBelongsToTheModel) {
+  answer_calls(false);
+  tell(EngineReady{.model = "other-2b"});
+  EXPECT_EQ(help_for(false), std::nullopt);
+  tell(EngineReady{.model = "small-1b"});
+  EXPECT_EQ(help_for(false), true);
+}
+
+TEST_F(ExamOnCalls, ItGoesOnAfterAUsersQuestionAndAfterARestart) {
+  answer_calls(false, 20);
+  EXPECT_EQ(help_for(false), std::nullopt) << "the family decides until the end";
+  wait(5s);
+  answer_calls(false, 3);
+  start(moa::Reliability::from_text(node_->reliability().to_text()));
+  EXPECT_TRUE(jobs_.empty()) << "this engine has no tools";
+  tell(EngineReady{.model = "small-1b"});
+  wait(2s);
+  answer_calls(false, 5);
+  EXPECT_TRUE(jobs_.empty());
+  EXPECT_EQ(help_for(false), true);
+}
+
+TEST_F(ExamOnCalls, OnlyARepeatedRefusalIsAWrongAnswer) {
+  answer_calls(true, 2);
+  const std::string before = node_->members().call_marks();
+  own_fails(FailureKind::BadRequest);
+  own_fails(FailureKind::EngineUnavailable);
+  EXPECT_EQ(node_->members().call_marks(), before);
+  own_fails(FailureKind::BadRequest);
+  EXPECT_EQ(node_->members().call_marks(), before + "-") << "although this case wants no call";
+}
+
+TEST_F(ExamOnCalls, AModelThatThinksGetsTheTokensForIt) {
+  const JobId job = jobs_.at(0).job;
+  jobs_.clear();
+  tell(JobEnded{job, prompt::GenerationEnd{.finish = prompt::FinishReason::Length}});
+  EXPECT_EQ(node_->members().call_marks(), "");
+  EXPECT_GT(chat().sampling.max_tokens, 2000U);
 }
 
 }  // namespace

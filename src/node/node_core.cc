@@ -1,8 +1,10 @@
 #include "node/node_core.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
+#include "answers/exam/calls.h"
 #include "base/overloaded.h"
 #include "base/result.h"
 #include "base/say.h"
@@ -22,6 +24,19 @@ prompt::GenerationEnd completed(prompt::GenerationEnd end, const prompt::Timings
     end.timings.ttft = std::min(measured.ttft, first_token);
   }
   return end;
+}
+
+/// Gives the exam's verdict on the current model to the jobs that start, whoever asked for them.
+void settle_help_with_calls(const KnownMembers& members, Effects& out) {
+  for (Action& action : out.actions) {
+    auto* const start = std::get_if<StartJob>(&action);
+    if (start == nullptr) { continue; }
+    const auto* const chat = std::get_if<prompt::ChatGeneration>(start->generation.get());
+    if (chat == nullptr || !chat->form || chat->sampling.decides_calls.has_value()) { continue; }
+    prompt::ChatGeneration settled = *chat;
+    settled.sampling.decides_calls = moa::call_result(members.call_marks()).verdict;
+    start->generation = std::make_shared<const prompt::Generation>(std::move(settled));
+  }
 }
 
 }  // namespace
@@ -59,6 +74,7 @@ void NodeCore::step(Instant now, const Input& input, Effects& out) {
     // The node's new state may be due for an announcement at once.
     if (cluster_) { cluster_->report(now, self_report(now), out); }
   } while (cluster_ && cluster_->next_deadline() <= now);
+  settle_help_with_calls(members_, out);
 }
 
 void NodeCore::use_spare_time(Instant now, Effects& out) {

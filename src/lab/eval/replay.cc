@@ -82,8 +82,10 @@ class RecordedCluster {
                .reliability = std::move(learned),
                .exam = exam != nullptr ? exam->questions() : nullptr}) {
     const RecordedModel& model = recording.models[asked];
-    tell(node::EngineReady{
-        .model = model.name, .parameters = parameters_of(model), .model_hash = model.hash});
+    tell(node::EngineReady{.model = model.name,
+                           .parameters = parameters_of(model),
+                           .model_hash = model.hash,
+                           .lacks_tools = true});  // a recording has no calls
     take_exam();
     measure_own_speed(mean_time(recording, asked));
   }
