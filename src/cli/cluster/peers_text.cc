@@ -121,6 +121,13 @@ Table skills_table(const std::vector<http::PeerView>& members,
     if (is_in_exam(member) || (member.skills.empty() && member.other_scripts.empty())) {
       table.add({names[i], is_in_exam(member) ? kInExam : "-", "", "", "", "", "", ""});
     }
+    if (const auto& help = member.call_help) {
+      const std::string of_all = "/" + std::to_string(help->examined);
+      table.add({names[i], "calls alone", "", "", std::to_string(help->passed_without) + of_all, "",
+                 "", help->is_on ? "" : "in use"});
+      table.add({names[i], "calls helped", "", "", std::to_string(help->passed) + of_all, "", "",
+                 help->is_on ? "in use" : ""});
+    }
   }
   return table;
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "answers/exam/calls.h"
 #include "answers/run/strategy.h"
 #include "base/rng.h"
 #include "base/time.h"
@@ -143,6 +144,13 @@ moa::Source source_of(const std::string& member, const membership::NodeMeta& met
   return {member, node::model_key(meta.model, meta.model_hash), meta.parameters};
 }
 
+http::CallHelpView call_help_of(const node::NodeCore& core) {
+  const moa::CallResult result = moa::call_result(core.members().call_marks());
+  return {result.verdict.value_or(core.engine().decides_calls),
+          result.verdict.has_value() ? "exam" : "family", result.cases, result.passed,
+          result.passed_without};
+}
+
 http::PeerView view_of_self(const CoreLoop& loop, const SkillViews& skills,
                             const membership::Record& record, membership::Signatures& signatures) {
   http::PeerView view{.name = record.name, .is_self = true, .trusted = true};
@@ -150,6 +158,9 @@ http::PeerView view_of_self(const CoreLoop& loop, const SkillViews& skills,
     describe(own->meta, view);
     describe_memory(own->meta.memory, view);
     if (!view.model.empty()) { skills.rate(loop.core().members().own_source(), view); }
+    if (!view.model.empty() && !own->meta.lacks_tools) {
+      view.call_help = call_help_of(loop.core());
+    }
   }
   view.load = loop.core().load(loop.now());
   return view;

@@ -31,6 +31,14 @@ constexpr auto kSkill = [](auto& skill, const auto& member) {
   member("role", skill.role);
 };
 
+constexpr auto kCallHelp = [](auto& help, const auto& member) {
+  member("on", help.is_on);
+  member("reason", help.reason);
+  member("examined", help.examined);
+  member("passed", help.passed);
+  member("passed_without", help.passed_without);
+};
+
 constexpr auto kModelShare = [](auto& share, const auto& member) {
   member("member", share.member);
   member("layers", share.layers);
@@ -95,6 +103,7 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("gpu_bytes_per_s", peer.gpu_bytes_per_s);
   member("outside", peer.is_outside);
   member("upgrade", peer.upgrade);
+  member("call_help", peer.call_help, kCallHelp);
 };
 
 constexpr auto kJoinRequest = [](auto& request, const auto& member) {

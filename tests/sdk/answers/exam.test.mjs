@@ -1,6 +1,6 @@
 // Idle nodes examine each other's models, and the better one answers.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import {
@@ -19,12 +19,14 @@ const sizes = { 'modest-1b': 1_100_048_384, 'boastful-70b': 70e9 };
 
 /**
  * Starts a server with two models. The modest one always picks option A, which is right in a
- * quarter of the exam's multiple choice. The boastful one knows nothing.
+ * quarter of the exam's multiple choice. The boastful one knows nothing. `asked` leaves out the
+ * part on tool calls.
  */
 async function startPupils(t) {
   const asked = [];
   const models = [];
-  const flagsFor = await serveModels(t, sizes, ({ model, messages }) => {
+  const flagsFor = await serveModels(t, sizes, ({ model, messages, tools }) => {
+    if (tools) return 'No.';
     asked.push(messages.at(-1).content);
     models.push(model);
     return model === 'modest-1b' ? 'A' : 'Purple tides rehearse.';
@@ -112,6 +114,52 @@ test('a peer that was named by hand is examined too', async (t) => {
   await eventually(() => /the exam is over/.test(desk.log.join('')), 'it ends', 60_000);
   assert.ok(asked.length >= 48, 'both have had a first round');
   assert.equal(await poemOf(desk), 'A');
+});
+
+test('the part on tool calls shows its marks, which a restart keeps', async (t) => {
+  let withTools = 0;
+  const flagsFor = await serveModels(t, sizes, ({ tools }) => {
+    if (!tools) return 'A';
+    withTools += 1;
+    // The model switches something on, whatever it is told.
+    const call = { name: tools[0].function.name, arguments: '{"device":"lamp"}' };
+    return { tool_calls: [{ index: 0, id: 'a', type: 'function', function: call }] };
+  });
+  const desk = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));
+  await examEnds(desk);
+  const { call_help: help } = await memberOf(desk, 'desk');
+  assert.deepEqual([help.examined, help.passed_without], [14, 1]);
+  assert.equal(help.on, false);
+  const { stdout } = await runProgram([binary, 'peers', '--skills', '--node', desk.url]);
+  assert.match(stdout, /calls alone +1\/14 +in use\n.*calls helped +\d+\/14\n/);
+
+  await desk.stop();
+  const before = withTools;
+  const again = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'), desk.data);
+  await examEnds(again);
+  assert.deepEqual((await memberOf(again, 'desk')).call_help, help);
+  assert.equal(withTools, before);
+});
+
+test('a stored verdict turns the help on, and only for its model', async (t) => {
+  const { flagsFor } = await startPupils(t);
+  const first = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));
+  await examEnds(first);
+  await first.stop();
+  const file = join(first.data, 'reliability');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/[-+]{28}/, '-+'.repeat(14)));
+
+  const helpOf = async (model) => {
+    const flags = [...flagsFor(model), '--no-exam'];
+    const node = await gossipNode(t, 'desk', ['up'], flags, first.data);
+    await eventually(async () => (await memberOf(node, 'desk'))?.call_help, 'it has its model');
+    const { on, reason } = (await memberOf(node, 'desk')).call_help;
+    const { stdout } = await runProgram([binary, 'peers', '--skills', '--node', node.url]);
+    await node.stop();
+    return [on, reason, stdout.match(/calls (\w+) .* in use/)[1]];
+  };
+  assert.deepEqual(await helpOf('boastful-70b'), [false, 'family', 'alone']);
+  assert.deepEqual(await helpOf('modest-1b'), [true, 'exam', 'helped']);
 });
 
 test('eval --recorded takes another recording as the exam', async (t) => {

@@ -151,5 +151,5 @@ test('murmur peers --skills has a row for every member', async (t) => {
   const { desk } = await deskAndPi(t);
   const { stdout } = await run(['peers', '--skills', '--node', desk.url]);
   assert.match(stdout, /^name +kind +script +right +exam +compared +judged +role$/m);
-  assert.match(stdout, /^desk +-\npi +-$/m);
+  assert.match(stdout, /^desk +-\ndesk +calls alone .*\ndesk +calls helped .*\npi +-$/m);
 });

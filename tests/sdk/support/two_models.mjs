@@ -27,7 +27,8 @@ export async function startTwoModels(t, beforeDraft = () => {}) {
 
 /**
  * Starts a server for the models in `parameters`, which has their sizes by name. `answerTo` gets
- * the body of a request. Returns a function that gives a node's flags for one of the models.
+ * the body of a request, and returns a text or a whole delta. Returns a function that gives a
+ * node's flags for one of the models.
  */
 export async function serveModels(t, parameters, answerTo) {
   const server = createServer(async (request, response) => {
@@ -35,7 +36,8 @@ export async function serveModels(t, parameters, answerTo) {
       const data = Object.entries(parameters).map(([id, n_params]) => ({ id, meta: { n_params } }));
       response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
     } else if (request.url === '/v1/chat/completions') {
-      const delta = { content: await answerTo(await json(request)) };
+      const answer = await answerTo(await json(request));
+      const delta = typeof answer === 'object' ? answer : { content: answer };
       const chunk = { choices: [{ index: 0, delta, finish_reason: 'stop' }] };
       response.setHeader('Content-Type', 'text/event-stream');
       response.end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`);
