@@ -29,10 +29,16 @@ def free_port() -> int:
 class Server(Api):
     """One process of Murmur. It is ready within the `with` block, and ends with it."""
 
-    def __init__(self, arguments: Sequence[object], port: int, group: Group | None = None) -> None:
+    def __init__(
+        self,
+        arguments: Sequence[object],
+        port: int,
+        group: Group | None = None,
+        murmur: pathlib.Path | None = None,
+    ) -> None:
         super().__init__(port)
         self.log = tempfile.TemporaryFile()  # noqa: SIM115 (it lives as long as the server)
-        words = [str(word) for word in (program.MURMUR, *arguments)]
+        words = [str(word) for word in (murmur or program.MURMUR, *arguments)]
         self.process = subprocess.Popen(
             group.command(words) if group else words,
             env=program.environment(),
