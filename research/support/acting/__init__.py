@@ -1,0 +1,1 @@
+"""The benchmarks of tool calls: Home Assistant's leaderboard, and BFCL."""
