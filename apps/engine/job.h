@@ -28,6 +28,7 @@ struct Job {
   std::weak_ptr<together::Reading> reading = {};  ///< its response owns these two
   std::weak_ptr<guessing::Writing> writing = {};
   std::shared_ptr<const states::State> fetched = nullptr;  ///< from a member
+  bool has_default_temperature = false;  ///< a plan has set it, and not the client
 };
 
 /// Notes whether only the node that has started the server can reach it, and returns that.
