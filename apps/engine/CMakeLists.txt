@@ -62,7 +62,7 @@ if(MURMUR_BUNDLED_ENGINE)
 
   add_library(murmur_engine_partners OBJECT partners.cc side_questions.cc
     guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
-    guessing/head.cc guessing/sources.cc guessing/worth.cc guessing/writing.cc
+    guessing/head.cc guessing/sources.cc guessing/tool_calls.cc guessing/worth.cc guessing/writing.cc
     states/ahead.cc states/exchange.cc states/keeper.cc states/slots.cc states/state_file.cc
     states/store.cc together/graph.cc together/messages.cc together/model.cc together/partner.cc
     together/pipeline.cc together/plan.cc together/writer.cc)
@@ -109,7 +109,8 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
   murmur_test_timeout(60 gpu_choice)
 
   add_executable(engine_chat_test engine_chat_test.cc chat_manners_test.cc giving_way_test.cc
-    guessing/guessing_test.cc hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
+    guessing/guessing_test.cc guessing/tool_calls_test.cc
+    hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
     murmur_engine_threads murmur_engine_partners server-context GTest::gtest_main)

@@ -139,6 +139,7 @@ void note_context(llama_model* weights, llama_context* context, const common_par
   }
   it.shop.model = weights;
   it.shop.context = context;
+  it.shop.keeps_calls = params.cache_ram_mib != 0;
   it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
                           (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
   llama_set_embeddings(context, false);
@@ -189,6 +190,7 @@ std::shared_ptr<Writing> writing_of(int task, const Job* job) {
 
 guessing::Tokens guess(hooks::WritingStep step) {
   if (server().shop.model == nullptr) { return {}; }
+  if (states::store() == nullptr) { server().shop.keeps_calls = false; }
   const std::shared_ptr<Writing> writing = writing_of(step.task, step.job);
   return writing->guess(std::move(step));
 }
@@ -221,6 +223,11 @@ server_http_res_ptr write(const server_http_req& request,
   std::shared_ptr<Reading> reading;
   std::shared_ptr<Writing> writing;
   Job& job = *request.job;
+  if (request.body.find(R"("default_temperature")") != std::string::npos) {
+    const json body = json::parse_no_throw(request.body);
+    job.has_default_temperature =
+        body.contains("default_temperature") && body.at("default_temperature") == true;
+  }
   if (const auto& to = job.context.helpers.partners;
       !to.words.empty() && it.model.weights != nullptr) {
     job.reading = reading = std::make_shared<Reading>(it.model, it.experience, to.place, to.words);
@@ -290,6 +297,8 @@ void install_hooks() {
   hooks::plan_step.set(plan_step);
   hooks::guess.set(guess);
   states::on_erasure([] {
+    const std::scoped_lock calls_lock(server().shop.calls_mutex);
+    server().shop.calls.clear();
     const std::unique_lock lock(server().shop.guesser_mutex, std::try_to_lock);
     if (lock && server().shop.guesser) { server().shop.guesser->forget(); }
     if (lock) { server().shop.guesser_task = -1; }

@@ -140,6 +140,7 @@ class SmallModel final : public OwnModel {
 
 std::vector<std::unique_ptr<Source>> own_sources(Workshop& shop) {
   std::vector<std::unique_ptr<Source>> all;
+  if (shop.guesses_from_text) { all.push_back(tool_calls(shop)); }
   if (shop.guesses_from_text) { all.push_back(std::make_unique<OwnText>(shop)); }
   if (shop.head) { all.push_back(std::make_unique<OwnHead>(shop)); }
   if (shop.small_model) { all.push_back(std::make_unique<SmallModel>(shop)); }

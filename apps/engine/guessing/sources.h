@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "answers/prompt/custody.h"
 #include "call.h"
 #include "guesser.h"
 #include "head.h"
@@ -38,8 +40,17 @@ struct Workshop {
   };
   std::map<std::string, Record> members;  ///< by ticket
   Record of_text;
+  Record of_calls;
   Record of_head;
   Record of_small_model;
+
+  struct KeptCall {
+    prompt::Custody custody;
+    std::string text = {};  ///< only for the server's thread
+  };
+  bool keeps_calls = false;  ///< only beside a prompt cache, whose erasures also drop them
+  std::mutex calls_mutex;
+  std::deque<std::shared_ptr<KeptCall>> calls;  ///< the latest tool calls
 
   llama_model_ptr head_file;
   std::unique_ptr<Head> head;
@@ -107,6 +118,8 @@ class Members final : public Source {
   std::map<std::string, std::size_t> helpers_;
 };
 
+/// Returns a source for the tool calls in an answer. It drafts nothing for plain text.
+[[nodiscard]] std::unique_ptr<Source> tool_calls(Workshop& shop);
 /// Returns the sources on this device, the cheapest first.
 [[nodiscard]] std::vector<std::unique_ptr<Source>> own_sources(Workshop& shop);
 

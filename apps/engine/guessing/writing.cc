@@ -1,11 +1,13 @@
 #include "writing.h"
 
+#include <common.h>
 #include <ggml-cpu.h>
 
 #include <algorithm>
 #include <numeric>
 #include <utility>
 
+#include "job.h"
 #include "together/model.h"
 
 namespace murmur::guessing {
@@ -43,6 +45,15 @@ bool has_gpu() {
     if (name != "CPU" && !name.starts_with("RPC")) { return true; }
   }
   return false;
+}
+
+/// Returns the most guesses of a step, so that a request that counts on its text gets the same.
+std::size_t guesses_max(const Step& step, std::size_t exact) {
+  const common_params_sampling& it = *step.sampling;
+  const bool is_default = exact == 0 && step.job != nullptr && step.job->has_default_temperature;
+  const bool is_repeatable = it.seed != LLAMA_DEFAULT_SEED || (it.temp <= 0 && !is_default) ||
+                             it.top_k == 1 || it.top_p <= 0 || it.min_p >= 1;
+  return is_repeatable ? exact : kLineMax;
 }
 
 }  // namespace
@@ -124,7 +135,7 @@ void Writing::ask(Source& source, Step& step) {
 
 Tokens Writing::guess(hooks::WritingStep next) {
   Step step{std::move(next)};
-  step.most = std::min(step.most, step.is_repeatable ? shop_.exact_guesses : kLineMax);
+  step.most = std::min(step.most, guesses_max(step, shop_.exact_guesses));
   learn(step);
   offers_.clear();
   taken_ = {};

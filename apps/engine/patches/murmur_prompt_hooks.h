@@ -7,6 +7,7 @@
 #include <vector>
 
 struct common_params;
+struct common_params_sampling;
 
 namespace murmur {
 struct Job;  // what the node has said of a request; null for a task that generates no text
@@ -30,10 +31,10 @@ struct WritingStep {
   std::vector<std::int32_t> text;  ///< the prompt and the answer so far, without pictures
   std::size_t most = 0;            ///< guesses that the step has room for
   bool is_alone = true;            ///< no other request is in the server's slots
-  bool is_repeatable = false;      ///< the same request must give the same text
   std::int32_t sequence = 0;
   std::int32_t position = 0;  ///< of the last token, which the step reads
   const Job* job = nullptr;
+  const common_params_sampling* sampling = nullptr;
 };
 
 /// The tokens that a recurrent state must be able to take back.

@@ -7,6 +7,7 @@ import { story as letters } from '../support/chats.mjs';
 import { familyModel } from '../support/families.mjs';
 import { bigModel, headFlags, lender, logged, standing } from '../support/lending.mjs';
 import { ask, eventually, gossipNode, run, scratch, tinyModel } from '../support/murmur.mjs';
+import { startNode } from '../support/murmur.mjs';
 
 // Other processors round by the size of a step, so they take no guesses for these requests.
 const skip = !readFileSync('/proc/cpuinfo', 'utf8').includes(' avx2') && 'it needs AVX2';
@@ -89,6 +90,64 @@ test('an answer beyond a sliding window stays the same', async (t) => {
   const { tokens, timings } = await alone(desk, more);
   assert.ok(timings.draft_n - timings.draft_n_accepted > 3000, JSON.stringify(timings));
   assert.deepEqual(tokens, (await alone(plain, more)).tokens);
+});
+
+// The model chooses the letters of the note, which therefore stand nowhere in the prompt.
+const note = { type: 'string', minLength: 40, maxLength: 40 };
+const properties = { destination: { enum: ['kitchen_table'] }, note };
+const parameters = { type: 'object', properties, required: Object.keys(properties) };
+const tools = [{ type: 'function', function: { name: 'leave_a_note', parameters } }];
+
+async function forcedCall(node, headers = {}) {
+  const { choices, timings } = await node.client.chat.completions.create(
+    ask('Leave one.', {
+      ...{ model: 'local', tools, tool_choice: 'required', temperature: 0, max_tokens: 400 },
+      ...{ cache_prompt: false, chat_template_kwargs: { enable_thinking: false } },
+    }),
+    { headers },
+  );
+  const calls = choices[0].message.tool_calls.map((it) => it.function);
+  return { calls, tokens: timings.predicted_n, hits: timings.draft_n_accepted };
+}
+
+for (const family of ['granite', 'qwen3']) {
+  test(`most of a tool call of ${family} is guessed, and the call stays the same`, async (t) => {
+    const flags = [...engine, '--model', deep(t, family)];
+    const plain = await forcedCall(await startNode(t, 'plain', [...flags, '--guesser', 'off']));
+    const desk = await startNode(t, 'desk', [...flags, always]);
+    const [first, second] = [await forcedCall(desk), await forcedCall(desk)];
+    assert.deepEqual([first.calls, second.calls], [plain.calls, plain.calls]);
+    assert.ok(second.hits > 0.75 * second.tokens, JSON.stringify(second));
+  });
+}
+
+test("a call is guessed only from the same key's calls, until they are erased", async (t) => {
+  const keys = ['first-0123456789abcdef', 'second-0123456789abcdef'];
+  const file = join(scratch(t), 'keys');
+  writeFileSync(file, keys.join('\n'), { mode: 0o600 });
+  const flags = [...engine, '--model', deep(t, 'granite'), always];
+  const desk = await startNode(t, 'desk', [...flags, '--api-key-file', file]);
+  const hits = async (key) => (await forcedCall(desk, { Authorization: `Bearer ${key}` })).hits;
+  const unaware = await hits(keys[0]);
+  assert.equal(await hits(keys[1]), unaware);
+  assert.ok((await hits(keys[0])) > unaware + 10);
+  await run(['forget', '--node', desk.url], { env: { MURMUR_API_KEY: keys[0] } });
+  assert.equal(await hits(keys[0]), unaware);
+
+  const forgetful = await startNode(t, 'den', [...flags, '--prompt-cache-mb', '0']);
+  assert.equal((await forcedCall(forgetful)).hits, unaware);
+  assert.equal((await forcedCall(forgetful)).hits, unaware);
+});
+
+test("where guesses could change a text, only a plan's own temperature 0 gets them", async (t) => {
+  // A window in a cache that slots share rounds by the size of a step, as a GPU does.
+  const flags = ['--model', deep(t, 'gemma3'), always, '--engine-arg=--kv-unified'];
+  const desk = await startNode(t, 'desk', [...engine, ...flags]);
+  const guesses = async (more) => (await alone(desk, more)).timings.draft_n ?? 0;
+  assert.equal(await guesses({}), 0);
+  assert.ok((await guesses({ default_temperature: true })) > 0);
+  assert.equal(await guesses({ default_temperature: true, seed: 7 }), 0);
+  assert.equal(await guesses({ metadata: { default_temperature: 'true' } }), 0);
 });
 
 // A plan cuts a loop, and rounding decides whether random weights fall into one. Numbered parts
