@@ -166,8 +166,9 @@ void DeviceControl::use_model(const std::string& name, std::function<void(Result
   process_.use_model(*path, std::move(done));
 }
 
-void DeviceControl::widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) {
-  const Result<std::string> path = own_.widen(tokens);
+void DeviceControl::widen_context(std::uint32_t tokens, bool is_for_member,
+                                  std::function<void(Result<void>)> done) {
+  const Result<std::string> path = own_.widen(tokens, is_for_member);
   if (!path) { return done(path.error()); }
   path->empty() ? done({}) : process_.use_model(*path, std::move(done));
 }

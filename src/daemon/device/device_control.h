@@ -28,6 +28,7 @@ class DeviceControl final : public http::DeviceService {
     PhoneLink::Process phone;
     std::function<Result<http::SetupView>(const std::string&, const std::string&)> set_up;
     std::function<void(const http::EraseOrder&, const http::OnErased&)> erase;
+    std::function<void(std::uint32_t tokens, const http::OnArranged&)> widen_writer;
   };
 
   /// `reranker` is as in NodeConfig. `own` must outlive it.
@@ -55,7 +56,11 @@ class DeviceControl final : public http::DeviceService {
   void stop_pull() override { pulls_.stop(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
-  void widen_context(std::uint32_t tokens, std::function<void(Result<void>)> done) override;
+  void widen_context(std::uint32_t tokens, bool is_for_member,
+                     std::function<void(Result<void>)> done) override;
+  void widen_writer(std::uint32_t tokens, const http::OnArranged& done) override {
+    process_.widen_writer(tokens, done);
+  }
   [[nodiscard]] Result<bool> keep_chats(std::optional<bool> keeps) override;
   void erase_cached(const http::EraseOrder& order, const http::OnErased& done) override {
     process_.erase(order, done);

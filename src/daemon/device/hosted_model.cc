@@ -256,6 +256,8 @@ asio::awaitable<Result<void>> HostedModel::use(std::string path) {
       const Result<void> restored = co_await replace(std::move(before));
       if (!restored) { spdlog::error("the node has no model now: {}", restored.error().message); }
     }
+  } else {
+    config_.least_context = 0;
   }
   loading_ = false;
   co_return changed;
@@ -315,22 +317,23 @@ Result<std::string> HostedModel::path() const {
                              config_.has_no_model ? "" : model_source(config_));
 }
 
-Result<std::string> HostedModel::widen(std::uint32_t wanted) {
+Result<std::string> HostedModel::widen(std::uint32_t wanted, bool is_for_member) {
   using Path = Result<std::string>;
+  if (is_for_member && config_.work_for == kWorkForSelf) {
+    return Error{"it works only for itself"};
+  }
   const std::uint32_t present = link_.info().context_tokens;
   if (present >= wanted) { return Path(boost::system::in_place_value); }
   const auto summary = engine::check_gguf(config_.model_path);
   std::optional<Sized> file = sized(config_);
-  if (!summary || !file || split_) {
-    return Error{"this device does not run the whole model; use --ctx where it is started"};
-  }
+  if (!summary || !file) { return Error{"the node runs no model file of its own"}; }
   if (summary->context_tokens > 0 && summary->context_tokens < wanted) {
     wanted = static_cast<std::uint32_t>(summary->context_tokens);
   }
   if (present >= wanted) { return Error{"the model was not trained for more"}; }
   if (config_.is_context_set) { return Error{"the node was started with --ctx"}; }
   file->model.tokens = std::uint64_t{config_.slots} * wanted;
-  if (!file->model.alone_in(room_.bytes())) {
+  if (!split_ && !file->model.alone_in(room_.bytes())) {  // use() asks the lenders
     return Error{"the model would need " + std::to_string(file->model.whole_bytes() / 1'000'000) +
                  " MB, and has " + std::to_string(room_.bytes() / 1'000'000)};
   }

@@ -40,7 +40,7 @@ class HostedModel {
   [[nodiscard]] boost::asio::awaitable<Result<void>> use(std::string path);
   /// Gives the model so long a context at its next load. Returns the path for use(), which is empty
   /// if it has that context now. The error says why it cannot have it.
-  [[nodiscard]] Result<std::string> widen(std::uint32_t wanted);
+  [[nodiscard]] Result<std::string> widen(std::uint32_t wanted, bool is_for_member);
   [[nodiscard]] const std::string& states_folder() const { return plan_.states.folder; }
   /// Ends the engine, to make room for another model. A bring_in() that is under way then fails.
   [[nodiscard]] boost::asio::awaitable<void> unload();

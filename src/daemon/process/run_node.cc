@@ -33,6 +33,7 @@
 #include "daemon/device/hosted_model.h"
 #include "daemon/device/model_list.h"
 #include "daemon/device/page_start.h"
+#include "daemon/device/writer_context.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/indexing/document_store.h"
 #include "daemon/jobs/node_jobs.h"
@@ -254,7 +255,11 @@ class NodeProcess {
                 },
             .phone = phone_functions(),
             .set_up = std::bind_front(&PageSetup::take, &setup_),
-            .erase = std::bind_front(&Erasures::erase, &erasures_)};
+            .erase = std::bind_front(&Erasures::erase, &erasures_),
+            .widen_writer = [this](std::uint32_t tokens, const http::OnArranged& done) {
+              const NodeLending* const lending = lending_ ? &*lending_ : nullptr;
+              tasks_.spawn(widen_writer(driver_, cluster_, lending, tokens, done));
+            }};
   }
 
   [[nodiscard]] PhoneLink::Process phone_functions() {

@@ -124,6 +124,8 @@ using OnArranged = std::function<void(Result<std::string> json)>;
 
 /// The route by which a member passes an EraseOrder on.
 inline constexpr std::string_view kErasePath = "/murmur/erase";
+/// The route by which the owner or a member asks for a longer context.
+inline constexpr std::string_view kContextPath = "/murmur/context";
 
 /// Names what an erasure has not reached.
 struct Erased {
@@ -155,8 +157,14 @@ class DeviceService {
   /// Lets members use up to `bytes` of this device's memory from now on; 0: none.
   [[nodiscard]] virtual Result<void> lend(std::uint64_t bytes) = 0;
   /// Loads the model again if its context is shorter. The error says why it stays as it is.
-  virtual void widen_context(std::uint32_t /*tokens*/, std::function<void(Result<void>)> done) {
+  virtual void widen_context(std::uint32_t /*tokens*/, bool /*is_for_member*/,
+                             std::function<void(Result<void>)> done) {
     done({});
+  }
+  /// Asks the member that would write this node's tool calls to do so. The result has its name and
+  /// its context afterwards, and is an empty object if no other device would write them.
+  virtual void widen_writer(std::uint32_t /*tokens*/, const OnArranged& done) {
+    done(Result<std::string>(boost::system::in_place_value, "{}"));
   }
   /// Sets whether the states of chats outlast the node, if `keeps` is set, and returns that.
   [[nodiscard]] virtual Result<bool> keep_chats(std::optional<bool> /*keeps*/) { return false; }

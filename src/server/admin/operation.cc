@@ -270,12 +270,25 @@ Response phone_response(const DeviceService& device) {
   return {.body = out.member("waiting", device.phone_link_waits()).end_object().take()};
 }
 
-void start_widening(const Request& request, DeviceService& device,
+Response json_or_reason(const Result<std::string>& json) {
+  return json ? Response{.body = *json} : response_to(json.error());
+}
+
+void start_widening(const Request& request, const ServerContext& context,
                     const std::shared_ptr<Outbox>& out) {
   openai::JsonReader reader(request.body, {.depth = 2, .values = 8});
   const auto tokens = reader.root()["tokens"].whole_number(1, 1U << 20U);
   if (!tokens) { return out->end(wrong_field(reader, "tokens", "tokens is missing")); }
-  device.widen_context(static_cast<std::uint32_t>(*tokens), answer_into(out, response_to));
+  const auto wanted = static_cast<std::uint32_t>(*tokens);
+  const bool is_for_member = context.proposals_only;
+  if (!is_for_member && reader.root()["writer"].json() == "true") {
+    return context.device->widen_writer(wanted, answer_into(out, json_or_reason));
+  }
+  const wire::Load load = context.service.load();
+  if (is_for_member && load.waiting + load.running > 0) {
+    return out->end(response_to(Error{"it is answering somebody now; try again later"}));
+  }
+  context.device->widen_context(wanted, is_for_member, answer_into(out, response_to));
 }
 
 void start_arranging(const Request& request, DeviceService& device,
@@ -288,9 +301,7 @@ void start_arranging(const Request& request, DeviceService& device,
   const ArrangeRequest wish{query_value(request.query, "language"),
                             query_value(request.query, "first") == "true",
                             is_post && !cancels ? *name : "", cancels};
-  device.arrange(wish, answer_into(out, [](const Result<std::string>& json) {
-                   return json ? Response{.body = *json} : response_to(json.error());
-                 }));
+  device.arrange(wish, answer_into(out, json_or_reason));
 }
 
 }  // namespace
@@ -333,7 +344,7 @@ void start_operation(Operation operation, const Request& request, const ServerCo
       return out->end(response_to(Result<void>()));
     case Arrange: return start_arranging(request, *device, out);
     case Lend: return out->end(lend_response(request.body, *device));
-    case Context: return start_widening(request, *device, out);
+    case Context: return start_widening(request, context, out);
     case Chats: return out->end(chats_response(request, *device));
     case Setup: return out->end(setup_response(request, *device));
     case OpenToPhones:

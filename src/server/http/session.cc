@@ -201,6 +201,9 @@ asio::awaitable<bool> Session::answer(Request request) {
     response = take_new_name(request, context_->cluster);
   } else if (context_->proposals_only && context_->device != nullptr && asks_to_erase(request)) {
     response = erasure_for_member(request);
+  } else if (context_->proposals_only && context_->device != nullptr && request.method == "POST" &&
+             request.path == kContextPath) {
+    co_return co_await operate(Endpoint::Operation, std::move(request), std::move(framing));
   } else if (context_->proposals_only && asks_for_work_in_vain(request)) {
     response = failure_response({FailureKind::EngineUnavailable, say("other_protocol")});
   } else if (offers_models && asks_for_offers(request)) {
@@ -409,8 +412,8 @@ asio::awaitable<bool> Session::operate(Endpoint endpoint, Request request, Frami
       std::make_shared<Outbox>(stream_.get_executor(), context_->limits.unsent_bytes, [] {});
   const std::optional<Operation> operation = operation_at(request.path);
   // Loading has limits of its own, and a split model's weights may cross a slow network.
-  const Duration time_max =
-      operation == Operation::UseModel ? std::chrono::hours(24) : context_->limits.operation;
+  const bool loads = operation == Operation::UseModel || operation == Operation::Context;
+  const Duration time_max = loads ? std::chrono::hours(24) : context_->limits.operation;
   const auto give_up_at = Clock::now() + time_max;
   begin_exchange(*outbox);
   if (operation) {
