@@ -30,6 +30,26 @@ using platform::System;
 constexpr const char* kPatienceMs = "3600000";
 constexpr std::size_t kAgentFileBytesMax = 2U << 20U;
 
+/// Describes the node's models to Codex, which otherwise offers no tool for edits. Codex takes the
+/// entry whose slug begins the model's name, so the empty one serves every name.
+constexpr std::string_view kCodexModels =
+    R"({"models": [{
+  "slug": "", "display_name": "Murmur", "visibility": "hide", "supported_in_api": true,
+  "priority": 0, "supported_reasoning_levels": [], "support_verbosity": false,
+  "shell_type": "unified_exec", "apply_patch_tool_type": "freeform",
+  "experimental_supported_tools": [], "truncation_policy": {"mode": "bytes", "limit": 10000},
+  "base_instructions": ")"
+    R"(You are a coding agent in the user's project. Do the task yourself by calling tools, one )"
+    R"(step at a time. Read a file with exec_command before you change it. Change files with )"
+    R"(apply_patch, whose input has this form:\n*** Begin Patch\n*** Update File: path/to/file\n)"
+    R"(@@\n unchanged line\n-old line\n+new line\n*** Add File: path/to/new\n+first line\n)"
+    R"(*** End Patch\nDo not delete, commit or send anything unless the user asks for it. If the )"
+    R"(sandbox blocks a needed command, ask with sandbox_permissions and a justification. When )"
+    R"(the task is done, say briefly what you changed."}]})";
+
+/// Claude Code summarises when it has only this, and room for an answer, left of its context.
+constexpr std::uint64_t kClaudeReserve = 13'000;
+
 Error leads_elsewhere(const std::string& setting, const std::string& place) {
   return Error{printable(setting + " in " + place) +
                " could send your text to another provider, and cannot be overruled; remove it, or "
@@ -40,6 +60,14 @@ Error leads_elsewhere(const std::string& setting, const std::string& place) {
 std::string with_value(const AgentWords& words, std::size_t at) {
   const bool is_apart = words[at].starts_with('-') && words[at].find('=') == std::string::npos;
   return is_apart && at + 1 < words.size() ? words[at] + "=" + words[at + 1] : words[at];
+}
+
+/// Returns whether the user has given a flag, with a value that begins so.
+bool has_flag(const AgentWords& words, std::string_view flag) {
+  for (std::size_t at = 0; at < words.size() && words[at] != "--"; ++at) {
+    if (with_value(words, at).starts_with(flag)) { return true; }
+  }
+  return false;
 }
 
 std::optional<Error> refuse_words(const AgentWords& words, const AgentWords& refused) {
@@ -101,6 +129,21 @@ std::optional<Error> check_codex_files(const AgentSettings& guards, const std::s
     } catch (const toml::parse_error&) { return leads_elsewhere("an unreadable setting", path); }
   }
   return std::nullopt;
+}
+
+/// Returns the path of a file with kCodexModels. Codex's sandbox lets commands change temporary
+/// files, so it lies in the user's cache.
+Result<std::string> write_codex_models() {
+  const std::string cache = platform::user_folder("XDG_CACHE_HOME", "/.cache");
+  if (cache.empty()) { return Error{"there is no folder for Codex's list of models; set HOME"}; }
+  const std::string path = cache + "/murmur/codex_models.json";
+  Result<void> written = make_private_folders(cache + "/murmur");
+  const auto present = read_file(path, kAgentFileBytesMax);
+  if (written && (!present || *present != kCodexModels)) {
+    written = write_private_file(path, kCodexModels);
+  }
+  if (!written) { return written.error(); }
+  return Result<std::string>(boost::system::in_place_value, path);
 }
 
 /// Returns the setting that a flag of Codex changes; empty for other words.
@@ -173,6 +216,33 @@ Result<boost::json::object> take_claude_settings(AgentWords& words) {
   return settings.as_object();
 }
 
+/// Spares Claude Code's model what it need not read or write. The user's own choices stay.
+void lighten_claude(std::uint64_t context, AgentWords& words) {
+  const AgentSettings defaults{
+      // It then summarises at three quarters of the real context, which leaves room to do so.
+      {"CLAUDE_CODE_MAX_CONTEXT_TOKENS", std::to_string(context - (context / 8) + kClaudeReserve)},
+      {"CLAUDE_CODE_MAX_OUTPUT_TOKENS", std::to_string(context / 8)},
+      {"CLAUDE_CODE_FILE_READ_MAX_OUTPUT_TOKENS", std::to_string(context / 4)},
+      {"CLAUDE_CODE_DISABLE_AUTO_MEMORY", "1"},
+      {"CLAUDE_CODE_DISABLE_BACKGROUND_TASKS", "1"},
+      {"CLAUDE_CODE_DISABLE_GIT_INSTRUCTIONS", "1"},
+      {"CLAUDE_CODE_DISABLE_TERMINAL_TITLE", "1"},
+      {"CLAUDE_CODE_ENABLE_PROMPT_SUGGESTION", "0"},
+      {"ENABLE_TOOL_SEARCH", "0"}};  // a tool that is added later costs the cache
+  for (const auto& [name, value] : defaults) {
+    // A limit in the shell is meant for another provider's model.
+    if (name.find("_MAX_") != std::string::npos || platform::variable(name.c_str()).empty()) {
+      platform::set_variable(name.c_str(), value);
+    }
+  }
+  if (has_flag(words, "--tools")) { return; }
+  // A restricted session may run commands only if --tools names a shell.
+  const bool is_restricted =
+      has_flag(words, "--restricted") || !platform::variable("CLAUDE_CODE_RESTRICTED").empty();
+  const std::string shells = kSystem == System::Windows ? "Bash,PowerShell" : "Bash";
+  words.insert(words.begin(), "--tools=Read,Edit,Write," + (is_restricted ? "Glob,Grep" : shells));
+}
+
 }  // namespace
 
 Result<AgentWords> prepare_codex(const AgentConnection& node, AgentWords words) {
@@ -198,11 +268,21 @@ Result<AgentWords> prepare_codex(const AgentConnection& node, AgentWords words) 
     if (std::ranges::any_of(guards, overlaps)) { return leads_elsewhere(key, "the command"); }
   }
   if (auto refusal = check_codex_files(guards, node.host)) { return *std::move(refusal); }
+  const Result<std::string> models = write_codex_models();
+  if (!models) { return models.error(); }
   set_variables(around_proxies(node));
   set_variables({{"MURMUR_API_KEY", node.key}, {"CODEX_ACCESS_TOKEN", ""}, {"CODEX_API_KEY", ""}});
   if (!node.ca_path.empty()) { platform::set_variable("CODEX_CA_CERTIFICATE", node.ca_path); }
   AgentSettings settings{{"model", R"("murmur")"},
                          {"model_context_window", std::to_string(node.context_tokens)},
+                         {"model_catalog_json", serialize(boost::json::string(*models))},
+                         // These only shorten the prompt. The sandbox and approvals still hold.
+                         {"include_permissions_instructions", "false"},
+                         {"features.multi_agent", "false"},
+                         {"features.goals", "false"},
+                         {"mcp_servers.codex_tui", R"({command="none",enabled=false})"},
+                         {"skills.bundled.enabled", "false"},
+                         {"tools.experimental_request_user_input.enabled", "false"},
                          {provider + "name", R"("Murmur")"},
                          {provider + "env_key", R"("MURMUR_API_KEY")"},
                          {provider + "stream_idle_timeout_ms", kPatienceMs},
@@ -246,14 +326,16 @@ Result<AgentWords> prepare_claude(const AgentConnection& node, AgentWords words)
   set_variables(guards);
   set_variables({{"ANTHROPIC_AUTH_TOKEN", node.key},
                  {"CLAUDE_CODE_DISABLE_OFFICIAL_MARKETPLACE_AUTOINSTALL", "1"},
-                 {"CLAUDE_CODE_MAX_CONTEXT_TOKENS", std::to_string(node.context_tokens)},
-                 {"CLAUDE_CODE_MAX_OUTPUT_TOKENS", std::to_string(node.context_tokens / 8)},
                  {"CLAUDE_STREAM_IDLE_TIMEOUT_MS", kPatienceMs},
                  {"API_TIMEOUT_MS", kPatienceMs}});
   // The user's and the project's files rank above the environment, but below this flag.
   for (const auto& [name, value] : guards) { (*settings)["env"].as_object()[name] = value; }
   (*settings)["disableRemoteControl"] = true;
   (*settings)["skipWebFetchPreflight"] = true;  // it would tell Anthropic each host
+  // Its auto mode counts on the server to check each action. --permission-mode would also overrule
+  // a stricter mode in the user's files.
+  if (!has_flag(words, "--permission-mode=auto")) { (*settings)["disableAutoMode"] = "disable"; }
+  lighten_claude(node.context_tokens, words);
   words.insert(words.begin(), {"--settings", serialize(*settings)});
   return words;
 }

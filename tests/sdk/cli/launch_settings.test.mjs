@@ -36,7 +36,7 @@ test('Claude Code gets the node above its own files and variables', { skip }, as
   const { launch, node, home } = await launcher(t);
   const shell = { CLAUDE_CODE_USE_BEDROCK: '1', NO_PROXY: '', no_proxy: 'firm.example' };
   const { words, env } = await launch('claude', ['-p', 'Hi'], shell);
-  assert.deepEqual(words.slice(2), ['-p', 'Hi']);
+  assert.deepEqual(words.slice(2), ['--tools=Read,Edit,Write,Bash', '-p', 'Hi']);
   for (const variables of [env, JSON.parse(words[1]).env]) {
     assert.equal(variables.ANTHROPIC_BASE_URL, node.url);
     assert.equal(variables.CLAUDE_CODE_PROVIDER_MANAGED_BY_HOST, '1');
@@ -51,7 +51,7 @@ test('Claude Code gets the node above its own files and variables', { skip }, as
   const inline = await launch('claude', [`--settings=${JSON.stringify(own)}`]);
   const filed = await launch('claude', ['--settings', write(join(home, 'own.json'), own)]);
   for (const it of [inline, filed]) {
-    assert.equal(it.words.length, 2);
+    assert.equal(it.words.length, 3);
     assert.equal(JSON.parse(it.words[1]).theme, 'dark');
     assert.equal(JSON.parse(it.words[1]).env.ANTHROPIC_BASE_URL, node.url);
     assert.equal(it.env.ANTHROPIC_BASE_URL, node.url);
@@ -61,6 +61,23 @@ test('Claude Code gets the node above its own files and variables', { skip }, as
   assert.ok(!filed.words[1].includes('xyzzy'));
   assert.match((await launch('claude', ['--settings', '{'])).refusal, /must be a JSON object/);
   assert.match((await launch('claude', ['--cloud=x'])).refusal, /--cloud in the command could/);
+});
+
+test('Claude Code gets few tools, and no permission that it lacked', { skip }, async (t) => {
+  const { launch } = await launcher(t);
+  const usual = await launch('claude');
+  assert.equal(JSON.parse(usual.words[1]).disableAutoMode, 'disable');
+  assert.doesNotMatch(usual.words.join(), /permission/i);
+  assert.equal(usual.env.CLAUDE_CODE_DISABLE_AUTO_MEMORY, '1');
+  const shell = { CLAUDE_CODE_DISABLE_AUTO_MEMORY: '0', CLAUDE_CODE_MAX_OUTPUT_TOKENS: '64000' };
+  const own = await launch('claude', ['--tools', 'Read', '--permission-mode', 'auto'], shell);
+  assert.deepEqual(own.words.slice(2), ['--tools', 'Read', '--permission-mode', 'auto']);
+  assert.equal(JSON.parse(own.words[1]).disableAutoMode, undefined);
+  assert.equal(own.env.CLAUDE_CODE_DISABLE_AUTO_MEMORY, '0');
+  assert.equal(own.env.CLAUDE_CODE_MAX_OUTPUT_TOKENS, '512');
+  for (const how of [[['--restricted']], [[], { CLAUDE_CODE_RESTRICTED: '1' }]]) {
+    assert.equal((await launch('claude', ...how)).words[2], '--tools=Read,Edit,Write,Glob,Grep');
+  }
 });
 
 test('Codex takes later flags, unless they lead elsewhere', { skip }, async (t) => {
