@@ -458,8 +458,7 @@ class OllamaWriter final : public AnswerWriter {
   }
 
   [[nodiscard]] static std::string call_json(const Block& block) {
-    const bool is_object = !JsonReader(block.text, kOllamaAnswerLimits).problem();
-    std::string arguments = is_object ? block.text : "{}";
+    std::string arguments = block.text;
     // Each answer is one line. In valid JSON, line breaks are only between the values.
     std::ranges::replace_if(
         arguments, [](char c) { return c == '\n' || c == '\r'; }, ' ');

@@ -393,8 +393,7 @@ class ResponsesWriter final : public AnswerWriter {
   }
 
   void grow(const Block& block, std::string_view piece) override {
-    if (takes_text(block)) { return; }  // its text is inside of JSON that is still incomplete
-    send_delta(block, piece);
+    send_delta(block, takes_text(block) ? arguments_as_text(block.text) : piece);
   }
 
   void send_delta(const Block& block, std::string_view piece) {
@@ -416,7 +415,6 @@ class ResponsesWriter final : public AnswerWriter {
     }
     const bool is_free_text = takes_text(block);
     const std::string text = is_free_text ? arguments_as_text(block.text) : block.text;
-    if (is_free_text) { send_delta(block, text); }
     const std::string name = event_of(block) + ".done";
     JsonWriter out = event_in(name, block);
     out.member(is_free_text ? "input" : block.kind == Kind::Call ? "arguments" : "text", text);

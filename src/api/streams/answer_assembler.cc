@@ -52,6 +52,10 @@ class WholeAssembler final : public AnswerAssembler {
 
 }  // namespace
 
+bool is_whole_call(std::string_view arguments, bool may_be_cut) {
+  return arguments.empty() ? !may_be_cut : !JsonReader(arguments, kEventLimits).problem();
+}
+
 std::unique_ptr<AnswerAssembler> make_assembler(ApiFormat api_format, std::string_view body) {
   switch (api_format) {
     case ApiFormat::Chat: return std::make_unique<StreamAssembler>();

@@ -28,6 +28,11 @@ inline constexpr std::size_t kAnswerBytesMax = 64U << 20U;
 [[nodiscard]] std::unique_ptr<AnswerAssembler> make_assembler(ApiFormat api_format,
                                                               std::string_view body);
 
+/// Returns whether the model has finished a tool call: its arguments are a JSON object. Some
+/// servers send no arguments for a tool without any, which counts only if the call cannot have been
+/// cut.
+[[nodiscard]] bool is_whole_call(std::string_view arguments, bool may_be_cut);
+
 /// The first event of Anthropic's streams. llama-server leaves it out if the answer's first token
 /// is only a part of a character, as in many emoji.
 inline constexpr std::string_view kMessageStart =

@@ -133,13 +133,13 @@ TEST(AnswerAssembler, AMessageWithoutItsFirstEventIsComplete) {
   EXPECT_EQ(whole.at("content").at(0).at("text"), "He");
 }
 
-TEST(AnswerAssembler, AToolsInputIsAlwaysAnObject) {
+TEST(AnswerAssembler, AMessageHasNoCallThatWasCut) {
   const json::value whole =
       assembled(ApiFormat::Messages, "{}",
                 {R"({"type":"message_start","message":{"content":[]}})",
                  R"({"type":"content_block_start","index":0,"content_block":{"type":"tool_use"}})",
                  R"({"type":"content_block_delta","index":0,"delta":{"partial_json":"{\"a\":"}})"});
-  EXPECT_EQ(boost::json::serialize(whole.at("content").at(0).at("input")), "{}");
+  EXPECT_EQ(boost::json::serialize(whole.at("content")), "[]");
 }
 
 TEST(AnswerAssembler, LeavesASingleAnswerUnchanged) {

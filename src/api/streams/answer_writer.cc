@@ -7,6 +7,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
+#include "api/streams/answer_assembler.h"
 
 namespace murmur::openai {
 namespace {
@@ -44,8 +45,8 @@ void append_entries(std::string& entries, std::string_view more) {
 
 void AnswerWriter::add(const prompt::Delta& delta) {
   if (delta.event) { read_extras(*delta.event); }
-  add_piece({.kind = Kind::Notes}, delta.reasoning);
-  add_piece({.kind = Kind::Text}, delta.text);
+  add_piece(Kind::Notes, delta.reasoning);
+  add_piece(Kind::Text, delta.text);
   if (delta.event) {
     add_calls(*delta.event);
     add_completion(*delta.event);
@@ -75,11 +76,21 @@ void AnswerWriter::read_extras(std::string_view chunk) {
   }
 }
 
-void AnswerWriter::end(const End& end) {
+void AnswerWriter::end(End end) {
   begin_once();
-  if (!blocks_.empty()) { blocks_.back().is_cut = end.finish == prompt::FinishReason::Length; }
+  const bool is_cut = end.finish == prompt::FinishReason::Length;
+  if (!blocks_.empty()) { blocks_.back().is_cut = is_cut && calls_.empty(); }
   if (!blocks_.empty() && blocks_.back().kind == Kind::Text) {
     blocks_.back().citations = end.citations;
+  }
+  for (Block& call : calls_) {
+    if (!is_whole_call(call.text, is_cut && &call == &calls_.back())) {
+      end.finish = prompt::FinishReason::Length;
+      continue;
+    }
+    if (call.text.empty()) { call.text = "{}"; }
+    add_block(std::move(call));
+    grow(blocks_.back(), blocks_.back().text);
   }
   close_last();
   conclude(end);
@@ -103,30 +114,20 @@ void AnswerWriter::close_last() {
   if (!blocks_.empty()) { close(blocks_.back()); }
 }
 
-/// Some servers send each tool call in one piece, without an index.
-bool AnswerWriter::belongs_to_last(const Block& piece) const {
-  if (blocks_.empty()) { return false; }
-  const Block& last = blocks_.back();
-  return last.kind == piece.kind && last.call == piece.call &&
-         (piece.call_id.empty() || last.call_id == piece.call_id);
+void AnswerWriter::add_block(Block block) {
+  close_last();
+  block.index = blocks_.size();
+  if (block.kind == Kind::Call && block.call_id.empty()) {
+    block.call_id = "call_" + head_.id + "_" + std::to_string(block.index);
+  }
+  open(blocks_.emplace_back(std::move(block)));
 }
 
 /// Extends the open block if the piece belongs to it; otherwise opens a new one.
-void AnswerWriter::add_piece(Block block, std::string_view piece) {
-  const bool is_call = block.kind == Kind::Call;
-  if (piece.empty() && !is_call) { return; }
-  begin_once();
-  if (!belongs_to_last(block)) {
-    close_last();
-    block.index = blocks_.size();
-    if (is_call && block.call_id.empty()) {
-      block.call_id = "call_" + head_.id + "_" + std::to_string(block.index);
-    }
-    bytes_ += block.call_id.size() + block.tool.size();
-    blocks_.push_back(std::move(block));
-    open(blocks_.back());
-  }
+void AnswerWriter::add_piece(Kind kind, std::string_view piece) {
   if (piece.empty()) { return; }
+  begin_once();
+  if (blocks_.empty() || blocks_.back().kind != kind) { add_block({.kind = kind}); }
   bytes_ += piece.size();
   blocks_.back().text += piece;
   append_entries(blocks_.back().logprobs, extras_.logprobs);
@@ -139,12 +140,23 @@ void AnswerWriter::add_calls(std::string_view chunk) {
   JsonReader reader(chunk, kPieceLimits);
   for (const Field& call :
        reader.root()["choices"].first()["delta"]["tool_calls"].items(kCallsMax)) {
-    const Field function = call["function"];
-    add_piece({.kind = Kind::Call,
-               .call = call["index"].whole_number(0, kCallsMax).value_or(0),
-               .call_id = std::string(call["id"].text().value_or("")),
-               .tool = std::string(function["name"].text().value_or(""))},
-              function["arguments"].text().value_or(""));
+    begin_once();
+    const std::uint64_t number = call["index"].whole_number(0, kCallsMax).value_or(0);
+    const std::string id(call["id"].text().value_or(""));
+    // Some servers send each tool call in one piece, without an index.
+    auto known = std::find_if(calls_.rbegin(), calls_.rend(), [&](const Block& it) {
+      return it.call == number && (id.empty() || it.call_id == id);
+    });
+    if (known == calls_.rend()) {
+      const std::string tool(call["function"]["name"].text().value_or(""));
+      calls_.push_back({.kind = Kind::Call, .call = number, .call_id = id, .tool = tool});
+      bytes_ += id.size() + tool.size();
+      known = calls_.rbegin();
+    }
+    const std::string_view piece = call["function"]["arguments"].text().value_or("");
+    bytes_ += piece.size();
+    known->text += piece;
+    append_entries(known->logprobs, std::exchange(extras_.logprobs, {}));
   }
 }
 
@@ -154,7 +166,7 @@ void AnswerWriter::add_completion(std::string_view chunk) {
   if (!is_older && chunk.find("\"tokens_predicted\"") == chunk.npos) { return; }
   JsonReader reader(chunk, kPieceLimits);
   const Field text = is_older ? reader.root()["choices"].first()["text"] : reader.root()["content"];
-  add_piece({.kind = Kind::Text}, text.text().value_or(""));
+  add_piece(Kind::Text, text.text().value_or(""));
 }
 
 std::unique_ptr<AnswerWriter> make_answer_writer(ApiFormat api_format, CompletionHead head,

@@ -19,7 +19,8 @@
 namespace murmur::openai {
 
 /// Writes an answer as the events of an API other than chat completions. The answer is a sequence
-/// of blocks, each a text, a thinking model's reasoning, or a tool call.
+/// of blocks, each a text, a thinking model's reasoning, or a tool call. Calls wait for the end and
+/// come whole: no event can take one back, and clients complete half a call and run it.
 class AnswerWriter {
  public:
   /// Called for each event with its name and its JSON without line breaks.
@@ -42,7 +43,8 @@ class AnswerWriter {
     const moa::ReadingReport* reading = nullptr;  ///< null: it is not about documents
     std::vector<NativeCitation> citations = {};
   };
-  void end(const End& end);
+  /// Leaves out an unfinished call, and then gives Length as the reason.
+  void end(End end);
   /// Writes an event that adds nothing to the answer, for clients that time their wait for events.
   virtual void show_life() {}
   /// Ends an incomplete answer with an error.
@@ -95,8 +97,8 @@ class AnswerWriter {
 
  private:
   void read_extras(std::string_view chunk);
-  [[nodiscard]] bool belongs_to_last(const Block& piece) const;
-  void add_piece(Block block, std::string_view piece);
+  void add_piece(Kind kind, std::string_view piece);
+  void add_block(Block block);
   void add_calls(std::string_view chunk);
   void add_completion(std::string_view chunk);
   void close_last();
@@ -104,6 +106,7 @@ class AnswerWriter {
   CompletionHead head_;
   OnEvent on_event_;
   std::vector<Block> blocks_;
+  std::vector<Block> calls_;  // not written yet
   Extras extras_;
   std::string timings_;
   std::size_t alternatives_max_ = 0;

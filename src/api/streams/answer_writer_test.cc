@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
 #include "api/streams/answer_assembler.h"
@@ -65,7 +66,7 @@ TEST(AnswerWriter, MessagesHaveABlockForEachPartOfTheAnswer) {
   const std::string stop = "content_block_stop";
   EXPECT_EQ(written.names,
             (Names{"message_start", start, delta, delta, stop, start, delta, delta, stop, start,
-                   delta, delta, stop, start, delta, stop, "message_delta", "message_stop"}));
+                   delta, stop, start, delta, stop, "message_delta", "message_stop"}));
   EXPECT_EQ(written.events[6], json::parse(R"({"type":"content_block_delta","index":1,
                                                "delta":{"type":"text_delta","text":"I "}})"));
   EXPECT_EQ(written.whole(), json::parse(R"({"id":"msg_1","type":"message","role":"assistant",
@@ -99,7 +100,6 @@ TEST(AnswerWriter, AResponseHasAnItemForEachPartOfTheAnswer) {
                                   done,
                                   added,
                                   arguments + ".delta",
-                                  arguments + ".delta",
                                   arguments + ".done",
                                   done,
                                   added,
@@ -110,7 +110,7 @@ TEST(AnswerWriter, AResponseHasAnItemForEachPartOfTheAnswer) {
   for (std::size_t i = 0; i < written.events.size(); ++i) {
     EXPECT_EQ(written.events[i].at("sequence_number"), i);
   }
-  EXPECT_EQ(written.events[16].at("arguments"), R"({"a":4})");
+  EXPECT_EQ(written.events[15].at("arguments"), R"({"a":4})");
 
   const json::value response = written.whole();
   EXPECT_EQ(response.at("status"), "completed");
@@ -171,6 +171,46 @@ TEST(AnswerWriter, AnAnswerThatWasCutIsMarked) {
       EXPECT_EQ(whole.at("output").as_array().back().at("status"), "incomplete");
     }
   }
+}
+
+TEST(AnswerWriter, NoEventHasACallThatWasCutAndEarlierCallsStay) {
+  using enum prompt::FinishReason;
+  for (const ApiFormat api_format : {ApiFormat::Messages, ApiFormat::Responses}) {
+    // A stop sequence cuts a call too.
+    for (const auto& [arguments, finish] :
+         {std::pair(R"({\"a\":)", Length), {"", Length}, {"{", Stop}}) {
+      Written written(api_format);
+      (*written).add(calls(R"([{"index":0,"id":"c1","function":{"name":"first"}}])"));
+      (*written).add(calls(R"([{"index":1,"id":"c2","function":{"name":"second","arguments":")" +
+                           std::string(arguments) + R"("}}])"));
+      (*written).end({.finish = finish});
+      for (const json::value& event : written.events) {
+        EXPECT_EQ(json::serialize(event).find("second"), std::string::npos) << event;
+      }
+      const json::value whole = written.whole();
+      const bool is_message = api_format == ApiFormat::Messages;
+      EXPECT_EQ(whole.at(is_message ? "content" : "output").at(0).at("name"), "first");
+      EXPECT_EQ(whole.at(is_message ? "stop_reason" : "status"),
+                is_message ? "max_tokens" : "incomplete");
+    }
+  }
+}
+
+TEST(AnswerWriter, AFailureHasNoHalfCall) {
+  Written written(ApiFormat::Responses);
+  (*written).add(calls(R"([{"index":0,"id":"c1","function":{"name":"add","arguments":"{"}}])"));
+  (*written).fail({.message = "gone"});
+  EXPECT_EQ(written.whole().at("output"), json::array());
+}
+
+TEST(AnswerWriter, ThePiecesOfCallsMayAlternate) {
+  Written written(ApiFormat::Messages);
+  (*written).add(calls(R"([{"index":0,"id":"c1","function":{"name":"add","arguments":"{\"a\":"}},
+                           {"index":1,"id":"c2","function":{"name":"stop","arguments":"{}"}},
+                           {"index":0,"function":{"arguments":"4}"}}])"));
+  (*written).end({});
+  EXPECT_EQ(written.whole().at("content").at(0).at("input"), json::parse(R"({"a":4})"));
+  EXPECT_EQ(written.whole().at("stop_reason"), "tool_use");
 }
 
 }  // namespace

@@ -67,11 +67,12 @@ void add_tool_calls(const Field& list, Choice& choice) {
   }
 }
 
-void add_logprobs(const Field& content, Choice& choice) {
-  const std::string entries = content.json();
-  if (!content.is_list() || entries == "[]") { return; }
-  if (!choice.logprobs.empty()) { choice.logprobs += ','; }
-  choice.logprobs.append(entries, 1, entries.size() - 2);  // without the brackets
+/// Appends the entries of a JSON list, without its brackets.
+void append_entries(const Field& list, std::string& entries) {
+  if (!list.first().exists()) { return; }
+  const std::string json = list.json();
+  if (!entries.empty()) { entries += ','; }
+  entries.append(json, 1, json.size() - 2);
 }
 
 void add_piece(const Field& piece, Choice& choice) {
@@ -82,13 +83,19 @@ void add_piece(const Field& piece, Choice& choice) {
   append(delta["reasoning"], choice.reasoning);
   append(delta["refusal"], choice.refusal);
   add_tool_calls(delta["tool_calls"], choice);
-  add_logprobs(piece["logprobs"]["content"], choice);
+  append_entries(piece["logprobs"]["content"], choice.logprobs);
   assign(piece["finish_reason"], choice.finish);
 }
 
 void write_tool_calls(JsonWriter& out, const Choice& choice) {
+  std::map<std::uint64_t, ToolCall> calls = choice.tool_calls;
+  const bool is_cut = choice.finish != "stop" && choice.finish != "tool_calls";
+  if (is_cut && !is_whole_call(calls.rbegin()->second.arguments, true)) {
+    calls.erase(calls.rbegin()->first);
+  }
+  if (calls.empty()) { return; }
   out.key("tool_calls").begin_array();
-  for (const auto& [index, call] : choice.tool_calls) {
+  for (const auto& [index, call] : calls) {
     out.begin_object();
     if (!call.id.empty()) { out.member("id", call.id); }
     out.member("type", call.type).key("function").begin_object();
@@ -214,11 +221,6 @@ struct Block {
   std::string citations;  // the entries of a list, as JSON
 };
 
-/// Returns the JSON if it is an object, otherwise "{}": a tool's input must be an object.
-std::string as_object(const std::string& json) {
-  return JsonReader(json, kMessageLimits).problem() ? "{}" : json;
-}
-
 /// Returns the name of the member that grows in a block of this type.
 std::string_view growing_member(std::string_view type) {
   return type == "tool_use" ? "input" : type;
@@ -232,7 +234,7 @@ void write_block(JsonWriter& out, const Block& block) {
   }
   out.key(growing);
   if (growing == "input") {
-    out.raw(as_object(block.grown));
+    out.raw(block.grown);
   } else {
     out.value(block.grown);
   }
@@ -330,7 +332,10 @@ class MessageAssembler final : public AnswerAssembler {
 
   void write_content(JsonWriter& out) const {
     out.begin_array();
-    for (const auto& [index, block] : blocks_) { write_block(out, block); }
+    for (const auto& [index, block] : blocks_) {
+      // llama-server and the node's writer give a call without arguments the input "{}".
+      if (block.type != "tool_use" || is_whole_call(block.grown, true)) { write_block(out, block); }
+    }
     out.end_array();
   }
 
@@ -373,14 +378,6 @@ NativeOptions native_options_in(std::string_view body) {
     if (name.if_text() == "completion_probabilities") { options.probabilities = true; }
   }
   return options;
-}
-
-/// Appends the entries of a JSON list, without its brackets.
-void append_entries(const Field& list, std::string& entries) {
-  if (!list.first().exists()) { return; }
-  const std::string json = list.json();
-  if (!entries.empty()) { entries += ','; }
-  entries.append(json, 1, json.size() - 2);
 }
 
 struct Answer {

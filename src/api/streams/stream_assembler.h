@@ -14,7 +14,7 @@ namespace murmur::openai {
 /// requests only streams from its engine, because a non-streaming request cannot be cancelled
 /// reliably there. A client that wants no stream gets the same answer: every choice with its
 /// content, reasoning, tool calls (merged by index), log-probabilities and finish reason, and usage
-/// and timings.
+/// and timings. Only a tool call that was cut off is missing.
 class StreamAssembler final : public AnswerAssembler {
  public:
   StreamAssembler();

@@ -123,5 +123,21 @@ TEST(StreamAssembler, BoundsTheAnswer) {
   EXPECT_EQ(assembler.add(piece).error().message, "the answer is longer than 64 MiB");
 }
 
+TEST(StreamAssembler, OnlyACallThatWasCutIsLeftOut) {
+  const auto calls_after = [](const std::string& arguments, const std::string& reason) {
+    const std::string chunk =
+        R"({"choices":[{"delta":{"tool_calls":[{"function":{"name":"a","arguments":"{}"}},)"
+        R"({"function":{"name":"b","arguments":")" +
+        arguments + R"("}}]},"finish_reason":")" + reason + R"("}]})";
+    const json::value choice = assembled({chunk}).at("choices").at(0);
+    EXPECT_EQ(choice.at("finish_reason").as_string(), reason);
+    return choice.at("message").at("tool_calls").as_array().size();
+  };
+  EXPECT_EQ(calls_after("{", "length"), 1U);
+  EXPECT_EQ(calls_after("", "length"), 1U);
+  EXPECT_EQ(calls_after("{}", "length"), 2U);
+  EXPECT_EQ(calls_after("{", "tool_calls"), 2U) << "the client can tell the model its mistake";
+}
+
 }  // namespace
 }  // namespace murmur::openai
