@@ -343,9 +343,9 @@ bool is_always_translated(openai::ApiFormat api_format) {
 /// Returns whether one of Anthropic's messages has a field that llama-server ignores, at least in
 /// part.
 bool may_need_translation(std::string_view body) {
-  return std::ranges::any_of(
-      std::array{R"("tools")", R"("tool_choice")", R"("output_config")", R"("output_format")", R"("disabled")"},
-      [&](std::string_view word) { return body.find(word) != body.npos; });
+  return std::ranges::any_of(std::array{R"("tool_choice")", R"("output_config")",
+                                        R"("output_format")", R"("disabled")", R"("tools")"},
+                             [&](std::string_view word) { return body.find(word) != body.npos; });
 }
 
 /// Returns whether one of Anthropic's messages restricts tool calls, or demands JSON.

@@ -145,6 +145,13 @@ class Anthropic(unittest.TestCase):
             closing = self.ask(False, model=model, messages=turns)
             self.assertEqual(closing.content[0].text == "9", model == "murmur")
 
+    def test_a_cut_call_is_no_call(self):
+        request = {"messages": QUESTION, "tools": [{"name": "add", "input_schema": SCHEMA}]}
+        for model in MODELS:
+            for streams in (False, True):
+                message = self.ask(streams, model=model, stop_sequences=['"b"'], **request)
+                self.assertNotIn("tool_use", [block.type for block in message.content])
+
     def test_errors(self):
         with self.assertRaises(anthropic.NotFoundError):
             self.ask(False, model="claude-9", messages=QUESTION)
@@ -186,6 +193,14 @@ class Ollama(unittest.TestCase):
             result = {"role": "tool", "tool_name": "add", "content": "9"}
             text, _, _ = self.ask(False, model=model, messages=[*QUESTION, said, result])
             self.assertEqual(text == "9", model == "murmur")
+
+    def test_a_cut_call_is_no_call(self):
+        request = {"messages": QUESTION, "tools": [{"type": "function", "function": ADD}]}
+        options = {"stop": ['"b"']}
+        for model in MODELS:
+            for streams in (False, True):
+                _, calls, last = self.ask(streams, model=model, options=options, **request)
+                self.assertEqual((calls, last.done_reason), ([], "length"))
 
     def test_format(self):
         text, _, _ = self.ask(False, model="local", messages=QUESTION, format=SCHEMA)
