@@ -228,8 +228,10 @@ void add_illustrated(std::string_view role, std::string text, const Field& image
 
 void add_ollama_message(const Field& message, Attachments attachments, CallIds& ids,
                         ChatMessages& messages) {
-  const std::string_view role = role_of(message);
   const std::string_view text = message["content"].text().value_or("");
+  // Continue sends a model's thoughts back as a message of their own.
+  if (message["role"].text() == "thinking") { return messages.add_reasoning(text); }
+  const std::string_view role = role_of(message);
   if (role == "tool") {
     return add_illustrated(role, std::string(text), message["images"], attachments, messages,
                            ids.of_result(message));

@@ -250,5 +250,14 @@ TEST(Ollama, APromptWithASuffixIsTranslatedBothWays) {
   EXPECT_EQ(json::parse(line).at("response"), "b");
 }
 
+TEST(OllamaRequest, ThoughtsInAMessageOfTheirOwnBelongToTheNextAnswer) {
+  const json::value chat = chat_from(ApiFormat::OllamaChat, R"({"messages":[
+    {"role":"user","content":"Hi"},{"role":"thinking","content":"Hm"},
+    {"role":"assistant","content":"Ho"},{"role":"user","content":"So?"}]})");
+  EXPECT_EQ(chat.at("messages").at(1),
+            json::parse(R"({"role":"assistant","content":"Ho","reasoning_content":"Hm"})"));
+  EXPECT_EQ(chat.at("messages").as_array().size(), 3U);
+}
+
 }  // namespace
 }  // namespace murmur::openai
