@@ -12,13 +12,12 @@
 namespace murmur::openai {
 namespace {
 
-/// Returns whether the client runs this tool of Anthropic's. Only Anthropic's models know its
-/// parameters.
-bool is_for_client(std::string_view type) {
-  constexpr std::array<std::string_view, 4> kForClient{"bash_", "computer_", "memory_",
-                                                       "text_editor_"};
-  return std::any_of(kForClient.begin(), kForClient.end(),
-                     [&](std::string_view name) { return type.starts_with(name); });
+/// Returns whether an answer can do without this tool of Anthropic's, mostly because its servers
+/// would run it. Clients run the others, whose parameters only Anthropic's models know.
+bool is_hosted(std::string_view type) {
+  constexpr std::array kHosted{"web_", "code_execution_", "tool_search_", "advisor_", "mcp_",
+                               "wait_"};
+  return std::ranges::any_of(kHosted, [&](const char* name) { return type.starts_with(name); });
 }
 
 /// Adds a user's texts and tool results, or an assistant's texts and calls.
@@ -64,10 +63,10 @@ void write_messages_tools(JsonWriter& chat, const Field& tools) {
   chat.key("tools").begin_array();
   for (const Field& tool : tools.items(kEntriesMax)) {
     const std::string_view type = tool["type"].text().value_or("custom");
-    if (is_for_client(type)) {
+    if (is_hosted(type)) { continue; }
+    if (type != "custom") {
       tool["type"].complain("must be custom: other models do not know this tool's parameters");
     }
-    if (type != "custom") { continue; }  // a tool that Anthropic's servers would run
     write_tool(chat, tool, tool["name"].text().value_or(""), tool["input_schema"]);
   }
   chat.end_array();

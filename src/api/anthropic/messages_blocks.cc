@@ -1,5 +1,7 @@
 #include "api/anthropic/messages_blocks.h"
 
+#include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -15,6 +17,21 @@ namespace {
 class BlockRewriter {
  public:
   [[nodiscard]] bool has_changed() const { return has_changed_; }
+
+  /// Returns the list of tools as the messages have left it, as JSON; empty if they changed none.
+  [[nodiscard]] std::string tools(const Field& declared) const {
+    if (defined_.empty() && removed_.empty()) { return ""; }
+    JsonWriter out;
+    out.begin_array();
+    for (const Field& tool : declared.items(kEntriesMax)) {
+      const std::string_view name = tool["name"].text().value_or("");
+      if (!defined_.contains(name) && !removed_.contains(name)) { out.raw(tool.json()); }
+    }
+    for (const auto& [name, json] : defined_) {
+      if (!removed_.contains(name)) { out.raw(json); }
+    }
+    return out.end_array().take();
+  }
 
   /// Returns the message as JSON. `is_question`: it is the user's newest.
   std::string message(const Field& message, bool is_question) {
@@ -45,6 +62,8 @@ class BlockRewriter {
     } else if (type == "search_result") {
       write_heading(out, block, {"title", "source"});
       write_blocks(out, block["content"], is_question);
+    } else if (type == "tool_addition" || type == "tool_removal") {
+      change_tool(block["tool"], type == "tool_addition");
     } else if (type == "tool_reference") {
       write_text(out, block["tool_name"].text().value_or(""));
     } else {
@@ -55,6 +74,15 @@ class BlockRewriter {
       }
       write_text(out, words_for_attachment(type));
     }
+  }
+
+  void change_tool(const Field& tool, bool is_added) {
+    has_changed_ = true;
+    const Field definition = tool["definition"];
+    const auto name = (definition.exists() ? definition : tool)["name"].text().value_or("");
+    if (definition.exists()) { defined_[name] = definition.json(); }
+    removed_.erase(name);
+    if (!is_added) { removed_.insert(name); }
   }
 
   void write_image(JsonWriter& out, const Field& block, bool is_question) {
@@ -111,6 +139,8 @@ class BlockRewriter {
   }
 
   bool has_changed_ = false;
+  std::map<std::string_view, std::string> defined_;  // tools as JSON, by name
+  std::set<std::string_view> removed_;
 };
 
 void refuse_hosted(const Field& body) {
@@ -144,9 +174,15 @@ Result<std::string, ApiError> with_readable_blocks(std::string body) {
   for (std::size_t i = 0; i < given.size(); ++i) {
     messages.raw(rewriter.message(given[i], i == newest));
   }
+  const std::string tools = rewriter.tools(root["tools"]);
   if (reader.problem()) { return to_bad_request(*reader.problem()); }
   if (!rewriter.has_changed()) { return body; }
-  return MemberEdit().set("messages", messages.end_array().take()).apply(body);
+  body = MemberEdit().set("messages", messages.end_array().take()).apply(body);
+  if (tools.empty()) { return body; }
+  body = MemberEdit().set("tools", tools).apply(body);
+  // The bounds on schemas apply to the added tools too.
+  if (const auto head = RequestBody(body).head(ApiFormat::Messages); !head) { return head.error(); }
+  return body;
 }
 
 }  // namespace murmur::openai

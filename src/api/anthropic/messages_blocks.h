@@ -12,6 +12,7 @@ namespace murmur::openai {
 /// that it does not know.
 /// - Documents of text, search results and references to tools become text.
 /// - The result of a tool that failed says so.
+/// - Blocks that add or remove a tool change `tools`.
 /// - A block that no engine can read, such as a PDF, is refused in the newest question. In older
 ///   messages and in the results of tools, a few words replace it.
 /// Also refuses fields that need Anthropic's servers. Returns other bodies byte for byte.

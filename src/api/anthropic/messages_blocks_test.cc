@@ -77,5 +77,22 @@ TEST(MessagesBlocks, ElsewhereTheModelIsToldOfIt) {
       words);
 }
 
+TEST(ReadableBlocks, MessagesAddAndRemoveTools) {
+  const auto changed = [](const std::string& schema) {
+    return with_readable_blocks(
+        R"({"tools":[{"name":"a"},{"name":"b"},{"name":"c"}],"messages":[{"role":"system","content":[
+      {"type":"tool_removal","tool":{"type":"tool_reference","name":"a"}},
+      {"type":"tool_removal","tool":{"type":"tool_reference","name":"b"}},
+      {"type":"tool_addition","tool":{"type":"tool_reference","name":"b"}},
+      {"type":"tool_addition","tool":{"definition":{"name":"d","input_schema":)" +
+        schema + "}}}]}]}");
+  };
+  const json::value body = json::parse(*changed("{}"));
+  EXPECT_EQ(body.at("tools"),
+            json::parse(R"([{"name":"b"},{"name":"c"},{"name":"d","input_schema":{}}])"));
+  EXPECT_EQ(body.at("messages").at(0).at("content"), json::array());
+  EXPECT_FALSE(changed(R"({"properties":{"x":{"type":"array","minItems":3,"maxItems":2}}})"));
+}
+
 }  // namespace
 }  // namespace murmur::openai

@@ -131,7 +131,8 @@ bool shows_call(std::string_view text) {
   constexpr std::string_view kSureSigns =
       "<function=|[tool_|```tool|action input:|<<<<<<< search|*** begin patch|\"arguments\\\":|"
       "tool call |tool calls|call a tool|invoke a tool|invoke any of|a tool, reply|a tool, respond|"
-      "one bash code|</tool_call|</read_file|</write_|</edit_file|</run_command|</execute";
+      "one bash code|</tool_call|</read_file|</write_|</edit_file|</run_command|</execute|"
+      "\"tool_addition\"";
   constexpr std::string_view kOrders =
       "answer with|reply with|respond with|respond in|respond only|reply only|your response must|"
       " emit |usage:|you have these tools|you have access to|available tools|to use a tool|"

@@ -257,5 +257,42 @@ TEST(ChatTranslation, AnthropicsSettingsForThinkingReachTheModel) {
   EXPECT_EQ(with(R"({"type":"enabled","budget_tokens":99})").at("thinking_budget_tokens"), 99);
 }
 
+TEST(ChatTranslation, OnlyAClientForbidsParallelCalls) {
+  const auto wish = [](ApiFormat api_format, const std::string& more) {
+    const json::value chat = chat_of(
+        api_format, R"({"input":"x","messages":[{"role":"user","content":"x"}])" + more + "}");
+    const json::value* const it = chat.as_object().if_contains("parallel_tool_calls");
+    return it == nullptr ? json::value() : *it;
+  };
+  using enum ApiFormat;
+  const std::string choice = R"(,"tool_choice":{"type":"auto","disable_parallel_tool_use":)";
+  EXPECT_EQ(wish(Messages, choice + "true}"), false);
+  EXPECT_EQ(wish(Messages, choice + "false}"), nullptr);
+  EXPECT_EQ(wish(Responses, R"(,"parallel_tool_calls":false)"), false);
+  for (const ApiFormat it : {Messages, Responses, OllamaChat}) { EXPECT_EQ(wish(it, ""), nullptr); }
+}
+
+TEST(ChatTranslation, AnthropicsToolsForClientsAreRefusedAlsoIfTheyAreNew) {
+  for (const std::string type : {"browser_toolset_20260801", "bash_20250124", "abacus_20990101"}) {
+    const auto chat = to_chat_body(
+        ApiFormat::Messages,
+        R"({"messages":[{"role":"user","content":"x"}],"tools":[{"type":")" + type + R"("}]})",
+        Attachments::Told);
+    ASSERT_FALSE(chat) << type;
+    EXPECT_EQ(chat.error().param, "tools[0].type");
+  }
+}
+
+TEST(ChatTranslation, TheLastUpdateOfEachSettingOfAResponseCounts) {
+  const json::value chat = chat_of(ApiFormat::Responses, R"({"reasoning":{"effort":"low"},"input":[
+    {"type":"configuration_update","reasoning":{"effort":"medium"}},
+    {"type":"configuration_update","reasoning":{"effort":"high"}},
+    {"type":"configuration_update","text":{"format":{"type":"json_object"}}},
+    {"role":"user","content":"x"}]})");
+  EXPECT_EQ(chat.at("reasoning_effort"), "high");
+  EXPECT_EQ(chat.at("response_format").at("type"), "json_object");
+  EXPECT_EQ(chat.at("messages").as_array().size(), 1U);
+}
+
 }  // namespace
 }  // namespace murmur::openai

@@ -103,12 +103,12 @@ std::string told_by_agent(const Field& content) {
   return text;
 }
 
-/// Returns whether the item adds no message: the work of OpenAI's servers, or tools, which
-/// response_tools() reads.
+/// Returns whether the item adds no message: the work of OpenAI's servers, or tools and settings,
+/// which response_tools() and newest_setting() read.
 bool says_nothing(std::string_view type) {
-  constexpr std::array<std::string_view, 7> kSilent{
-      "additional_tools",      "web_search_call", "file_search_call",  "tool_search_call",
-      "image_generation_call", "mcp_list_tools",  "tool_search_output"};
+  constexpr std::array<std::string_view, 8> kSilent{
+      "additional_tools",      "web_search_call", "file_search_call",   "tool_search_call",
+      "image_generation_call", "mcp_list_tools",  "tool_search_output", "configuration_update"};
   return std::find(kSilent.begin(), kSilent.end(), type) != kSilent.end();
 }
 
@@ -204,6 +204,16 @@ void write_response_choice(JsonWriter& chat, const Field& choice) {
   }
 }
 
+/// Returns a setting of the request, unless an item of its input has replaced it.
+Field newest_setting(const Field& body, std::string_view group, std::string_view name) {
+  Field setting = body[group][name];
+  for (const Field& item : body["input"].entries()) {
+    const bool updates = item["type"].text() == "configuration_update";
+    if (updates && item[group][name].exists()) { setting = item[group][name]; }
+  }
+  return setting;
+}
+
 void refuse_stored(const Field& body) {
   for (const std::string_view name : {"previous_response_id", "conversation", "prompt"}) {
     if (body[name].exists()) {
@@ -251,11 +261,12 @@ void translate_response(const Field& body, Attachments attachments, JsonWriter& 
   const std::vector<ResponseTool> tools = response_tools(body);
   if (body["tools"].exists() || !tools.empty()) { write_response_tools(chat, tools); }
   if (body["tool_choice"].exists()) { write_response_choice(chat, body["tool_choice"]); }
-  if (body["text"]["format"].exists()) { write_format(chat, body["text"]["format"]); }
+  const Field format = newest_setting(body, "text", "format");
+  if (format.exists()) { write_format(chat, format); }
   if (body["max_output_tokens"].exists()) {
     chat.key("max_tokens").raw(body["max_output_tokens"].json());
   }
-  const Field effort = body["reasoning"]["effort"];
+  const Field effort = newest_setting(body, "reasoning", "effort");
   if (effort.exists() && !body["reasoning_effort"].exists()) {
     chat.key("reasoning_effort").raw(effort.json());
   }
