@@ -90,6 +90,20 @@ std::string with_embedding(const Field& entry, const std::vector<float>& embeddi
 
 }  // namespace
 
+std::optional<ApiError> token_numbers_refusal(const Field& body) {
+  const auto is_tokens = [](const Field& it) {
+    return it.if_number() || it.child("0").if_number();
+  };
+  if (std::ranges::none_of(body.child("input").entries(), is_tokens)) { return std::nullopt; }
+  return ApiError{
+      .message =
+          "input: must be text, because OpenAI's token numbers mean other words to this "
+          "model; in LangChain, set check_embedding_ctx_length=False. /embeddings takes "
+          "the model's own tokens",
+      .param = "input",
+      .code = {}};
+}
+
 Result<std::string, Failure> with_dimensions(std::string_view request, std::string answer) {
   if (request.find("\"dimensions\"") == request.npos) { return answer; }
   JsonReader asked(request, kLimits);

@@ -7,12 +7,17 @@
 #include <string_view>
 #include <vector>
 
+#include "api/chat/api_error.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 #include "base/failure.h"
 #include "base/result.h"
 
 namespace murmur::openai {
+
+/// Returns the error for a body of /v1/embeddings that has token numbers in place of a text.
+/// Clients of that route send OpenAI's numbers, which mean other words to every model here.
+[[nodiscard]] std::optional<ApiError> token_numbers_refusal(const Field& body);
 
 /// Shortens the vectors in an answer of /v1/embeddings to the request's `dimensions`, which
 /// llama-server ignores: keeps the first numbers and normalizes them to length 1. Returns the
