@@ -13,6 +13,7 @@
 #include "api/chat/member_job.h"
 #include "api/chat/plan_options.h"
 #include "api/chat/request_fields.h"
+#include "api/embeddings/embeddings.h"
 #include "api/json/json_writer.h"
 #include "api/ollama/ollama.h"
 #include "api/streams/answer_assembler.h"
@@ -517,6 +518,10 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
   openai::RequestBody body(request.body);
   const auto asked = body.head(api_format);
   if (!asked) { return error_response(asked.error(), api_format); }
+  if (request.path == "/v1/embeddings") {
+    const auto refused = openai::token_numbers_refusal(body.root());
+    if (refused) { return error_response(*refused); }
+  }
   const std::size_t quoted_words = openai::count_attachment_words(request.body);
   if (api_format == openai::ApiFormat::Messages) {
     auto readable = openai::with_readable_blocks(std::move(request.body));

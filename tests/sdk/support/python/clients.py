@@ -101,6 +101,9 @@ class OpenAI(unittest.TestCase):
         with self.assertRaises(openai.BadRequestError) as empty:
             self.client.embeddings.create(model="local", input=[])
         self.assertEqual(empty.exception.param, "input")
+        for tokens in ([9, 19], [[9, 19]]):
+            with self.assertRaisesRegex(openai.BadRequestError, "check_embedding_ctx_length"):
+                self.client.embeddings.create(model="local", input=tokens)
 
 
 class Anthropic(unittest.TestCase):
