@@ -1,11 +1,13 @@
 #include "api/attachments/file_parts.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
 #include "api/attachments/long_input.h"
 #include "api/chat/chat_translation.h"
+#include "api/chat/request_fields.h"
 #include "api/json/json_writer.h"
 #include "base/mime.h"
 #include "base/say.h"
@@ -166,6 +168,12 @@ std::string as_json_list(const std::vector<std::string>& entries) {
   return out.end_array().take();
 }
 
+std::string text_part(ApiFormat api_format, std::string_view text) {
+  JsonWriter out;
+  out.begin_object().member("type", api_format == ApiFormat::Responses ? "input_text" : "text");
+  return out.member("text", text).end_object().take();
+}
+
 /// Takes the parts that are files out of a conversation.
 class FileTaker {
  public:
@@ -233,7 +241,7 @@ class FileTaker {
     has_question_ = has_question_ && is_user(message);
     if (files_.size() == files_before) { return message.json(); }
     if (is_user(message) && place.ends_turn && !has_question_) {
-      kept.push_back(text_part(kDefaultQuestion));
+      kept.push_back(text_part(api_format_, kDefaultQuestion));
     }
     if (kept.empty()) { return std::nullopt; }
     return with_new_value(message, "content", as_json_list(kept));
@@ -247,7 +255,7 @@ class FileTaker {
       const Field context = parts[i].child("context");
       if (take(parts[i], place.path + ".content[" + std::to_string(i) + "]", place.is_old)) {
         if (!error_) { files_.back().text_before = text_bytes; }
-        if (context.is_text()) { kept.push_back(text_part(*context.text())); }
+        if (context.is_text()) { kept.push_back(text_part(api_format_, *context.text())); }
       } else if (!text.is_text() || !trimmed(*text.text()).empty()) {
         kept.push_back(parts[i].json());
         if (text.is_text()) { text_bytes += text.size() + (text_bytes > 0 ? 1 : 0); }
@@ -296,12 +304,6 @@ class FileTaker {
            string_at(part.child("source"), "type") == "content";
   }
 
-  [[nodiscard]] std::string text_part(std::string_view text) const {
-    JsonWriter out;
-    out.begin_object().member("type", api_format_ == ApiFormat::Responses ? "input_text" : "text");
-    return out.member("text", text).end_object().take();
-  }
-
   ApiFormat api_format_;
   bool has_tools_;
   bool takes_texts_;
@@ -332,10 +334,12 @@ Result<void, ApiError> take_files(Detached& request, const DetachOptions& option
   const std::vector<Field> entries = root.child(member).entries();
   const bool takes_texts =
       is_for_plan(root, options) || std::ranges::any_of(entries, has_document_file);
-  const bool takes_pictures =
-      options.takes_pictures &&
-      (is_for_plan(root, options) || request.body.size() > options.body_bytes_max);
-  FileTaker taker(options.api_format, root.child("tools").size() > 0, takes_texts, takes_pictures);
+  const bool takes_pictures = is_for_plan(root, options)
+                                  ? options.takes_pictures
+                                  : request.body.size() > options.body_bytes_max;
+  const bool has_tools = root.child("tools").size() > 0 ||
+                         request.body.find(R"("tool_addition")") != std::string::npos;
+  FileTaker taker(options.api_format, has_tools, takes_texts, takes_pictures);
   const bool is_prompt = options.api_format == ApiFormat::OllamaPrompt;
   if (is_prompt) { taker.take_images(root, "", false); }
   const auto kept = taker.take_from(entries);
@@ -345,6 +349,52 @@ Result<void, ApiError> take_files(Detached& request, const DetachOptions& option
   request.body.shrink_to_fit();
   request.files = std::move(taker.files());
   return {};
+}
+
+/// Takes pictures out of a body, the oldest first, until it has lost `excess_bytes`.
+struct PictureDropper {
+  std::string words;  ///< the part that replaces a picture; empty: the picture loses only its data
+  std::size_t excess_bytes = SIZE_MAX;
+  std::uint32_t replaced = 0;
+
+  /// Returns a body, or a value in its list with this name, as JSON.
+  std::string without(const Field& it, std::string_view list = {}) {
+    constexpr std::array<std::string_view, 5> kLists{"messages", "input", "content", "output",
+                                                     "images"};
+    if (list == "images" && words.empty()) { return R"("")"; }
+    if (const std::size_t bytes = picture_in(it).value_or("").size();
+        bytes > words.size() && excess_bytes > 0) {
+      if (words.empty()) { return R"({"type":)" + it.child("type").json() + "}"; }
+      excess_bytes -= std::min(excess_bytes, bytes - words.size());
+      ++replaced;
+      return words;
+    }
+    if (!it.is_object()) { return it.json(); }
+    JsonWriter out;
+    out.begin_object();
+    for (const std::string_view name : it.keys()) {
+      const Field member = it.child(name);
+      std::vector<std::string> kept;
+      if (std::ranges::count(kLists, name) > 0) {
+        for (const Field& entry : member.entries()) { kept.push_back(without(entry, name)); }
+      }
+      out.key(name).raw(kept.empty() ? member.json() : as_json_list(kept));
+    }
+    return out.end_object().take();
+  }
+};
+
+/// A run shows none of the pictures that are still in the body, but refuses or counts them.
+void drop_pictures(Detached& request, const DetachOptions& options) {
+  JsonReader reader(request.body, kTranslationLimits);
+  if (reader.problem()) { return; }
+  PictureDropper dropper;
+  if (request.files.empty() && !options.only_counts && !is_for_plan(reader.root(), options)) {
+    dropper = {text_part(options.api_format, words_for_attachment("image")),
+               request.body.size() - options.body_bytes_max};
+  }
+  request.body = dropper.without(reader.root());
+  request.pictures_replaced = dropper.replaced;
 }
 
 /// Takes the texts out of a request that no context could hold.
@@ -393,7 +443,7 @@ Result<void, ApiError> take_long_texts(Detached& request, const DetachOptions& o
     return body_too_large(say("body_too_large", options.body_bytes_max) +
                           " without its files, and " + reader.problem()->message);
   }
-  if (is_for_plan(root, options) && reads_long_input(root)) {
+  if (!options.only_counts && is_for_plan(root, options) && reads_long_input(root)) {
     LongTextTaker taker(options.body_bytes_max / kLongShare, request.files);
     MemberEdit edit;
     for (const std::string_view name : {"system", "instructions"}) {
@@ -409,8 +459,12 @@ Result<void, ApiError> take_long_texts(Detached& request, const DetachOptions& o
   return body_too_large(say("texts_too_large", options.body_bytes_max));
 }
 
+bool mentions_picture(std::string_view body) { return body.find("\"image") != body.npos; }
+
 bool mentions_file_part(std::string_view body, const DetachOptions& options) {
-  if (options.takes_pictures && body.find("\"image") != std::string_view::npos) { return true; }
+  if (options.only_counts) { return false; }
+  const bool is_large = body.size() > options.body_bytes_max;
+  if ((options.takes_pictures || is_large) && mentions_picture(body)) { return true; }
   const std::string_view type = file_part_type(options.api_format);
   return !type.empty() && body.find('"' + std::string(type) + '"') != std::string_view::npos;
 }
@@ -429,13 +483,16 @@ bool may_have_files(std::string_view body, const DetachOptions& options) {
 }
 
 Result<Detached, ApiError> detach_files(std::string body, const DetachOptions& options) {
-  Detached request{std::move(body)};
+  Detached request{options.only_counts ? body : std::exchange(body, {})};
+  const auto is_too_large = [&] { return request.body.size() > options.body_bytes_max; };
   Result<void, ApiError> taken;
   if (mentions_file_part(request.body, options)) { taken = take_files(request, options); }
-  if (taken && request.body.size() > options.body_bytes_max) {
-    taken = take_long_texts(request, options);
+  if (taken && is_too_large() && mentions_picture(request.body)) {
+    drop_pictures(request, options);
   }
+  if (taken && is_too_large()) { taken = take_long_texts(request, options); }
   if (!taken) { return taken.error(); }
+  if (options.only_counts) { request.body = std::move(body); }
   return request;
 }
 

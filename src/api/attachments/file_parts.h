@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -60,6 +61,7 @@ inline constexpr std::string_view kPlainTextType = "text/plain";
 struct Detached {
   std::string body;
   std::vector<AttachedFile> files = {};
+  std::uint32_t pictures_replaced = 0;  ///< by words, for want of room
 };
 
 struct DetachOptions {
@@ -68,6 +70,7 @@ struct DetachOptions {
   std::function<bool(const std::string& model)> names_plan;
   std::size_t body_bytes_max = 0;  ///< without the files
   bool takes_pictures = false;     ///< a member sees, so the pictures for a plan count as files
+  bool only_counts = false;        ///< the engine counts the body's tokens, so it stays as it is
 };
 
 /// Returns false if detach_files() would return the body as it is. It only searches for a word.
@@ -79,6 +82,8 @@ struct DetachOptions {
 ///   few words replace it later.
 /// - Anthropic's documents of text stay in their message if the request has no other file, no
 ///   tools and no plan.
+/// - A body that is too large loses the data of pictures that no run would show. For a named model,
+///   words replace the oldest pictures in the results of tools.
 /// - If the body is still too large, its long messages become files where reads_long_input()
 ///   allows it. Otherwise the error is a 413.
 /// Leaves other faults of the body to those who read it next. May run on any thread.

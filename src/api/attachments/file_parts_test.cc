@@ -126,5 +126,45 @@ TEST(DetachFiles, ABodyThatIsTooLargeLosesItsLongTextsOrIsRefused) {
   }
 }
 
+/// Returns one of Anthropic's requests with three screenshots in the results of tools.
+std::string with_screenshots(const std::string& model, std::size_t bytes) {
+  std::string results;
+  for (const char letter : {'A', 'B', 'C'}) {
+    results += R"({"type":"tool_result","content":[{"type":"image","source":{"data":")" +
+               std::string(bytes, letter) + R"("}}]},)";
+  }
+  return body_of_messages(user_with(results + R"({"type":"text","text":"So?"})"),
+                          R"(,"model":")" + model + '"');
+}
+
+TEST(DetachFiles, PicturesThatNoPlanShowsDoNotCountAsText) {
+  const auto request = detached(ApiFormat::Messages, with_screenshots("murmur", 1000));
+  ASSERT_TRUE(request) << request.error().message;
+  EXPECT_NE(request->body.find(R"([{"type":"image"}])"), std::string::npos);
+  const std::string image = R"({"model":"murmur","images":[")" + std::string(3000, 'A') + "\"]}";
+  EXPECT_EQ(detached(ApiFormat::OllamaPrompt, image)->body, R"({"model":"murmur","images":[""]})");
+  const std::string small = with_screenshots("murmur", 100);
+  EXPECT_EQ(detached(ApiFormat::Messages, small)->body, small);
+}
+
+TEST(DetachFiles, ANamedModelKeepsTheNewestScreenshotsThatFit) {
+  const auto request = detached(ApiFormat::Messages, with_screenshots("local", 1000));
+  ASSERT_TRUE(request) << request.error().message;
+  EXPECT_EQ(request->pictures_replaced, 2U);
+  EXPECT_NE(request->body.find("CCCC"), std::string::npos);
+}
+
+TEST(DetachFiles, ABodyToCountKeepsItsPicturesButNotTooMuchText) {
+  const DetachOptions options{.api_format = ApiFormat::Messages,
+                              .names_plan = [](const std::string&) { return true; },
+                              .body_bytes_max = 2000,
+                              .takes_pictures = true,
+                              .only_counts = true};
+  const std::string body = with_screenshots("murmur", 1000);
+  EXPECT_EQ(detach_files(body, options)->body, body);
+  const std::string text = R"({"role":"user","content":")" + std::string(3000, 'a') + "\"}";
+  EXPECT_EQ(detach_files(body_of_messages(text), options).error().status, 413U);
+}
+
 }  // namespace
 }  // namespace murmur::openai
