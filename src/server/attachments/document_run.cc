@@ -9,6 +9,7 @@
 #include "answers/tuning.h"
 #include "api/attachments/markup_filter.h"
 #include "api/attachments/reading_json.h"
+#include "api/chat/request_fields.h"
 #include "base/say.h"
 #include "server/attachments/pictures.h"
 
@@ -49,9 +50,12 @@ bool DocumentRun::show_pictures(std::vector<openai::AttachedFile>& files) {
   }
   if (!shown.conversation && !has_file) {
     if (!files.back().is_old) {
+      const Sentence blind =
+          status.peer_sees ? say("nobody_sees")
+                           : Sentence(files.back().param + ": " + std::string(openai::kOnlyText));
       reply_.refuse({.message = can_see ? say("pictures_unfit", prompt::kPicturesMax,
                                               prompt::kPictureBytesMax >> 20U)
-                                        : say("nobody_sees"),
+                                        : blind,
                      .param = files.back().param,
                      .code = {}});
       return true;

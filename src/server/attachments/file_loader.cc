@@ -166,10 +166,15 @@ namespace {
 /// A body of this size takes the node's thread a few milliseconds.
 constexpr std::size_t kDetachHereBytes = 64U << 10U;
 
+bool counts_tokens(const Request& request) {
+  return request.path.ends_with("_tokens") && query_route(request.path) != nullptr;
+}
+
 /// Returns the API of a request that may bring files in its JSON.
 std::optional<openai::ApiFormat> api_with_files(const Request& request,
                                                 const ServerContext& context) {
   if (context.documents == nullptr || request.is_proposal) { return std::nullopt; }
+  if (counts_tokens(request)) { return error_format(request.path); }
   if (request.path.ends_with("/chat/completions")) { return openai::ApiFormat::Chat; }
   const std::optional<openai::ApiFormat> api_format = relay_format(request.path);
   return api_format && has_chat(*api_format) ? api_format : std::nullopt;
@@ -190,10 +195,10 @@ std::size_t body_bytes_max(const Request& request, const ServerContext& context)
     return std::min(with_files, DocumentService::kFileBytesMax);
   }
   if (context.proposals_only && asks_for_job(request)) { return with_files; }
-  if (request.is_proposal && context.service.status().sees) {
-    return limits.body_bytes + (prompt::kPictureBytesMax / 3 * 4);  // in base64
-  }
-  return api_with_files(request, context) ? with_files : limits.body_bytes;
+  const std::size_t with_pictures = limits.body_bytes + (prompt::kPictureBytesMax / 3 * 4);
+  if (request.is_proposal && context.service.status().sees) { return with_pictures; }
+  if (!api_with_files(request, context)) { return limits.body_bytes; }
+  return counts_tokens(request) ? std::min(with_files, with_pictures) : with_files;
 }
 
 std::optional<Response> FileMemory::take(const Request& request) {
@@ -221,7 +226,8 @@ asio::awaitable<Result<std::vector<openai::AttachedFile>, Response>> take_files(
   if (!api_format) { co_return std::vector<openai::AttachedFile>(); }
   openai::DetachOptions options{.api_format = *api_format,
                                 .body_bytes_max = context.limits.body_bytes,
-                                .takes_pictures = context.service.status().any_member_sees()};
+                                .takes_pictures = context.service.status().any_member_sees(),
+                                .only_counts = counts_tokens(request)};
   if (!openai::may_have_files(request.body, options)) {
     co_return std::vector<openai::AttachedFile>();
   }
@@ -236,6 +242,7 @@ asio::awaitable<Result<std::vector<openai::AttachedFile>, Response>> take_files(
   }
   if (!detached) { co_return error_response(detached.error(), *api_format); }
   request.body = std::move(detached->body);
+  request.pictures_replaced = detached->pictures_replaced;
   co_return std::move(detached->files);
 }
 

@@ -522,7 +522,8 @@ Result<ActiveChat, Response> start_relay(Request request, ChatPlace place) {
     const auto refused = openai::token_numbers_refusal(body.root());
     if (refused) { return error_response(*refused); }
   }
-  const std::size_t quoted_words = openai::count_attachment_words(request.body);
+  const std::size_t quoted_words =
+      openai::count_attachment_words(request.body) - request.pictures_replaced;
   if (api_format == openai::ApiFormat::Messages) {
     auto readable = openai::with_readable_blocks(std::move(request.body));
     if (!readable) { return error_response(readable.error(), api_format); }

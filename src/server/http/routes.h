@@ -40,6 +40,7 @@ struct Request {
   bool keep_alive = true;
   bool http_1_0 = false;  ///< the client does not support chunks
   std::string body;
+  std::uint32_t pictures_replaced = 0;  ///< see openai::Detached
   std::string user_agent = {};
   ClientId client = {};  ///< see client_of()
   /// Set instead of `body` for an upload to kFilesPath. Valid until the request is answered.

@@ -408,6 +408,12 @@ asio::awaitable<bool> Session::tell_events(Framing framing) {
 }
 
 asio::awaitable<bool> Session::operate(Endpoint endpoint, Request request, Framing framing) {
+  FileMemory memory(*context_);  // for pictures whose tokens are counted
+  usage_.enter(Phase::Waits);
+  const auto fits = co_await take_files(request, *context_, memory);
+  if (usage_.phase() == Phase::Gone) { co_return false; }
+  usage_.enter(Phase::Reads);
+  if (!fits) { co_return co_await respond(fits.error(), std::move(framing)); }
   const auto outbox =
       std::make_shared<Outbox>(stream_.get_executor(), context_->limits.unsent_bytes, [] {});
   const std::optional<Operation> operation = operation_at(request.path);

@@ -69,8 +69,10 @@ test('pictures in a cluster', async (t) => {
   const blind = ['--script', script(t, 'blind-7b', [{ answer: 'I SEE NOTHING' }])];
   const laptop = await gossipNode(t, 'laptop', ['up'], blind);
   await t.test('without a member that sees, the refusal names the cure', async () => {
-    const { error } = await post(laptop, '/v1/chat/completions', ask(showing(urlOf(photo))));
-    assert.match(error.message, /a device whose model sees/);
+    for (const bytes of [photo, Buffer.concat([photo, Buffer.alloc(7e6)])]) {
+      const { error } = await post(laptop, '/v1/chat/completions', ask(showing(urlOf(bytes))));
+      assert.match(error.message, /a device whose model sees/);
+    }
   });
 
   const flags = ['--model', 'eye-Q8_0', ...engine, '--engine-arg=--no-cache-prompt'];
@@ -92,6 +94,16 @@ test('pictures in a cluster', async (t) => {
       );
     },
   );
+
+  await t.test('the tokens of a large photo are counted', async () => {
+    const count = (bytes) => {
+      const source = { type: 'base64', media_type: 'image/jpeg', data: bytes.toString('base64') };
+      return post(desk, '/v1/messages/count_tokens', ask([{ type: 'image', source }, question]));
+    };
+    const small = await count(photo);
+    assert.ok(small.input_tokens > 0);
+    assert.deepEqual(await count(Buffer.concat([photo, Buffer.alloc(7e6)])), small);
+  });
 
   await t.test('a photo is turned as its Exif tag says', async () => {
     for (const tag of [3, 6, 7, 8]) {
