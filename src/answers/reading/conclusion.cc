@@ -226,7 +226,7 @@ std::unique_ptr<Machine> conclude(InquiryPtr inquiry, Conclusion conclusion) {
 
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders) {
   cite(*inquiry, finding.quotes);
-  if (run.plan.formed || !inquiry->later().empty()) {
+  if (run.plan.formed || run.plan.documents->is_unasked || !inquiry->later().empty()) {
     return orders.hand_over(put_in_form(inquiry, finding));
   }
   std::string text = finding.text();

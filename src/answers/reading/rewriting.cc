@@ -247,6 +247,11 @@ class Rewriting final : public Machine {
         (is_complete && !has_reply_ && kept_.count > 0)) {
       return orders.end(Failure{FailureKind::NoProposals, say("nobody_could_read", failure_)});
     }
+    if (kept_.count > 0 && run.plan.documents->is_unasked) {  // no note would tell the client
+      return orders.end(
+          Failure{FailureKind::ContextExceeded, say(kept_.note, kept_.count, kept_.first) +
+                                                    " To get the rest, send the text as a file."});
+    }
     ReadingReport& report = inquiry_->report;
     report.way = "rewrite";
     for (const FaultCount* it : {&kept_, &unchanged_, &split_, &shorter_, &renumbered_}) {

@@ -98,6 +98,8 @@ struct Documents {
   std::string opening = {};
   /// A member reads as if its context had at most this many tokens, because reading takes time.
   std::size_t context_max = SIZE_MAX;
+  /// The client has not asked for any reading, so a model must word even what code has found.
+  bool is_unasked = false;
 };
 
 }  // namespace murmur::moa
