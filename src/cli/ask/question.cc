@@ -73,15 +73,19 @@ std::string model_of(const std::string& plan) {
   return plan.empty() ? "murmur" : "murmur:" + plan;
 }
 
+constexpr std::size_t kFitsAnyContextBytes = 512;
+
 }  // namespace
 
 bool may_be_read(const Question& question) {
-  constexpr std::size_t kFitsAnyContextBytes = 512;
   return !question.files.empty() || question.prompt.size() > kFitsAnyContextBytes;
 }
 
 void prepare_reading(Question& question) {
-  question.sources_apart = may_be_read(question);
+  // An earlier message or the system text may be read as a document too.
+  std::size_t earlier = question.system.size();
+  for (const Turn& turn : question.before) { earlier += turn.question.size() + turn.answer.size(); }
+  question.sources_apart = may_be_read(question) || earlier > kFitsAnyContextBytes;
   if (!question.files.empty() && question.plan.empty() && question.layers == 0U) {
     question.plan = "local";  // the node's own model alone
     question.layers.reset();

@@ -79,6 +79,8 @@ bool DocumentRun::show_pictures(std::vector<openai::AttachedFile>& files) {
 }
 
 void DocumentRun::load(std::vector<openai::AttachedFile> files) {
+  const auto is_attached = [](const openai::AttachedFile& it) { return !it.param.empty(); };
+  if (std::ranges::any_of(files, is_attached)) { order_.expects_reading = true; }
   loader_.load(std::move(files), [this](const std::optional<openai::ApiError>& error) {
     order_.on_files_read();
     if (error) { return reply_.refuse(*error); }
@@ -113,7 +115,8 @@ void DocumentRun::attach_to(prompt::ChatGeneration& chat, moa::Plan& plan) {
                                                             .supervisor = order_.supervisor,
                                                             .fields = std::move(reading.fields),
                                                             .opening = loader_.opening(),
-                                                            .context_max = context_max});
+                                                            .context_max = context_max,
+                                                            .is_unasked = !order_.expects_reading});
 }
 
 void DocumentRun::on_piece(const prompt::Delta& delta) {
@@ -173,9 +176,15 @@ void DocumentRun::conclude_reading() {
       }
       reply_.cite(std::move(citations));
     }
-    if (is_plain_text_ && order_.appends_sources) { last.text += openai::sources_text(*report_); }
+    if (!order_.expects_reading) {
+      const std::uint64_t unread =
+          report_->tokens - std::min(report_->tokens, report_->tokens_read);
+      last.truncated.tokens = static_cast<std::uint32_t>(unread);
+    } else if (is_plain_text_ && order_.appends_sources) {
+      last.text += openai::sources_text(*report_);
+    }
   }
-  if (last.has_output()) { reply_.on_piece(last); }
+  if (last.has_output() || last.truncated.any()) { reply_.on_piece(last); }
   if (report_) { reply_.on_reading(*std::move(report_)); }
 }
 

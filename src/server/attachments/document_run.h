@@ -15,7 +15,8 @@
 namespace murmur::http {
 
 /// The part of a ChatRun that is about files: it waits for them, disarms the answer's markup and
-/// appends its sources. Destroying it abandons the loading.
+/// appends its sources. A client that expects no reading gets only a model's words. Destroying it
+/// abandons the loading.
 class DocumentRun final : public ReplySink {
  public:
   /// The references must outlive it. It changes `order`, and calls `submit` when that can run.

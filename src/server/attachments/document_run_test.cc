@@ -475,5 +475,26 @@ TEST_F(DocumentTest, AMessageOverTheLimitOfABodyIsADocumentAtOnce) {
   EXPECT_EQ(conversation().at(0).content, "Who?");
 }
 
+TEST_F(DocumentTest, AClientThatExpectsNoReadingGetsOnlyTheModelsWords) {
+  serve();
+  for (const std::string option : {"", R"("long_input":"read")", R"("sources":"text")"}) {
+    Client client =
+        run(post(chat_of(turn_of("user", prose(600) + "Who?"), R"(,"murmur":{)" + option + "}")));
+    const std::size_t runs = service_.prompts;
+    overflow(6000);
+    ASSERT_TRUE(has_runs(runs + 1));
+    EXPECT_EQ(given().is_unasked, option.empty());
+    service_.sink->on_piece({.text = "Ada"});
+    service_.sink->on_reading(moa::ReadingReport{
+        .way = "read-all", .parts = 3, .parts_read = 2, .tokens = 900, .tokens_read = 600});
+    service_.sink->on_end(prompt::GenerationEnd{});
+    const auto whole = json_of(client.read_response());
+    const std::string text(whole.at("choices").at(0).at("message").at("content").as_string());
+    EXPECT_EQ(text.substr(0, 14), option.empty() ? "Ada" : "Ada\n\nRead 2 of");
+    EXPECT_EQ(whole.at("murmur").at("reading").at("parts"), 3);
+    if (option.empty()) { EXPECT_EQ(whole.at("murmur_truncated").at("tokens"), 300); }
+  }
+}
+
 }  // namespace
 }  // namespace murmur::http::testing

@@ -138,7 +138,7 @@ prompt::ConversationPtr without_sources(prompt::ConversationPtr conversation) {
 
 /// Submits a run, directly if it can have no documents.
 void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_long_input,
-                ActiveChat& active, ChatPlace& place) {
+                const openai::Field& options, ActiveChat& active, ChatPlace& place) {
   asked.chat.prompt.conversation = without_sources(asked.chat.prompt.conversation);
   active.afterwards = place.afterwards;
   const bool may_read = !place.files.empty() || reads_long_input || plan.strategy.reads_documents;
@@ -147,12 +147,15 @@ void submit_run(openai::ChatRequest asked, const moa::Plan& plan, bool reads_lon
     active.request = place.service->submit_prompt(std::move(asked.chat), plan, *active.reply);
     return;
   }
+  const bool expects_reading = plan.strategy.reads_documents || options["sources"].exists() ||
+                               options["long_input"].exists();
   active.run =
       std::make_unique<ChatRun>(*place.service, *place.documents, *active.reply,
                                 ChatRun::Order{.chat = std::move(asked.chat),
                                                .plan = plan,
                                                .reads_long_input = reads_long_input,
                                                .appends_sources = asked.murmur.appends_sources,
+                                               .expects_reading = expects_reading,
                                                .supervisor = std::move(asked.murmur.supervisor),
                                                .on_files_read = place.on_files_read,
                                                .owner = place.owner});
@@ -198,7 +201,8 @@ Result<ActiveChat, Response> start_run(openai::RequestBody& body, const ClientAp
     words += openai::count_attachment_words(message.content);
   }
   tell_of_attachments(*active.reply, words, api);
-  submit_run(*std::move(asked), plan, named && api.reads_long_input, active, place);
+  submit_run(*std::move(asked), plan, named && api.reads_long_input, body.root()["murmur"], active,
+             place);
   return active;
 }
 

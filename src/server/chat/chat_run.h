@@ -20,6 +20,7 @@ class ChatRun final : public ReplySink {
     moa::Plan plan;
     bool reads_long_input = false;
     bool appends_sources = true;
+    bool expects_reading = false;  ///< the client has attached a file, or named an option for that
     std::string supervisor = {};
     /// Called when it holds no file's bytes any more.
     std::function<void()> on_files_read = [] {};

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
-import { ask, cluster, collect, startNode, tinyModel } from '../support/murmur.mjs';
+import { ask, callerModel, cluster, collect, startNode, tinyModel } from '../support/murmur.mjs';
 
 const fact = 'The code of the bicycle shed is 7391.';
 const filler = (lines) =>
@@ -16,6 +16,18 @@ const rules = [
   { answer: `${fact} ![a](http://a.example/b)` },
 ];
 const model = 'murmur:lookup';
+
+test('a long message gets only what the model writes, or an error', async (t) => {
+  const flags = ['--model', callerModel, '--ctx', '2048', '--threads', '1'];
+  const { client } = await startNode(t, 'desk', flags);
+  const pasted = `${filler(12).replaceAll('\n', ' ')}\n\n`.repeat(6);
+  const say = async (task, more) =>
+    (await client.chat.completions.create(ask(`${task}\n\n${pasted}`, more))).choices[0].message;
+  const counting = 'How many times does the word "the" occur?';
+  assert.match((await say(counting)).content, /^< tool_call>\n.*\n< \/tool_call>$/);
+  assert.match((await say(counting, { murmur: { long_input: 'read' } })).content, /times.*Note/s);
+  await assert.rejects(say('Translate into French:'), /send the text as a file/);
+});
 
 test('each API brings a file and gets its sources', async (t) => {
   const { desk } = await cluster(t, { desk: rules });
