@@ -221,6 +221,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
   if (seeing.empty() && config.stock_program.empty() && model.is_reranker) {
     arguments.emplace_back("--no-picture-urls");  // llama.cpp would fetch them, and then fail
   }
+  if (config.stock_program.empty() && model.is_reranker && !passes_on(config, {"--cut-pairs-at"})) {
+    add({"--cut-pairs-at", std::to_string(context - 1)});  // the server needs one free place
+  }
   const Pooling pooling = model.is_reranker ? Pooling::Rank : model.pooling;
   add(embedding_arguments(pooling, context, config.slots));
   if (config.guesses && pooling == Pooling::None) {
