@@ -16,6 +16,7 @@
 #include "partners.h"
 #include "side_questions.h"
 #include "states/keeper.h"
+#include "text_pairs.h"
 
 namespace murmur {
 namespace {
@@ -62,6 +63,7 @@ void adapt_routes(server_routes& routes) {
   states::adapt(routes);
   side_questions::adapt(routes);
   read_contexts(routes);
+  tell_of_cut_pairs(routes);
 }
 
 common_json format_error(const std::string& message, int type) {

@@ -3,12 +3,14 @@
 
 #include <murmur_hooks.h>
 #include <server-common.h>
+#include <server-context.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/numbers.h"
 #include "base/text.h"
@@ -21,6 +23,12 @@ namespace {
 std::size_t& pair_limit() {
   static std::size_t limit = 0;
   return limit;
+}
+
+/// Returns the count for the request that this thread handles.
+std::size_t& tokens_cut() {
+  thread_local std::size_t tokens = 0;
+  return tokens;
 }
 
 /// Gives the second text its token type, in a model that Murmur converted: such a file has each
@@ -61,10 +69,12 @@ server_tokens tokenize_pair(const llama_model* model, const llama_vocab* vocab, 
   const auto trained = static_cast<std::size_t>(llama_model_n_ctx_train(model));
   const std::size_t limit =
       own_limit > 0 ? std::min(static_cast<std::size_t>(own_limit), trained - 1) : pair_limit();
+  const std::size_t whole = tokens.size();
   while (limit > 0 && tokens.size() > limit && !(first.empty() && second.empty())) {
     shorten(first.size() > second.size() ? first : second, tokens.size(), limit);
     tokens = tokenize();
   }
+  tokens_cut() += whole - std::min(whole, tokens.size());
   mark_second_text(model, vocab, tokens);
   return tokens;
 }
@@ -84,6 +94,18 @@ bool take_pair_limit(int& argc, char** argv) {
   std::rotate(flag, flag + 2, end);
   argc -= 2;
   return true;
+}
+
+void tell_of_cut_pairs(server_routes& routes) {
+  routes.post_rerank = [rank = std::move(routes.post_rerank)](const server_http_req& request) {
+    tokens_cut() = 0;
+    auto response = rank(request);
+    if (tokens_cut() > 0 && response->status == 200 && response->data.starts_with('{')) {
+      response->data.insert(
+          1, R"("murmur_truncated":{"tokens":)" + std::to_string(tokens_cut()) + "},");
+    }
+    return response;
+  };
 }
 
 void install_pair_hook() { hooks::tokenize_pair.set(tokenize_pair); }

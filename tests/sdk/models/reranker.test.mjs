@@ -66,6 +66,18 @@ for (const kind of ['bert', 'roberta']) {
   });
 }
 
+test('a node cuts a text that is too long to rank, and says so', async (t) => {
+  const { murmur, file } = await setUp(t, new CrossEncoder('bert').files);
+  await murmur('pull', 'acme/ranker');
+  const { url } = await startNode(t, 'attic', ['--model', file, '--threads', '1']);
+  const rank = async (text) =>
+    (await post(`${url}/v1/rerank`, { query: 'the boat', documents: ['rain', text] })).json();
+  const cut = await rank('the red boat '.repeat(2000));
+  assert.equal(cut.results.length, 2);
+  assert.ok(cut.murmur_truncated.tokens > 1000);
+  assert.equal((await rank('the red boat')).murmur_truncated, undefined);
+});
+
 test('an unusable checkpoint is refused with the cause, and leaves nothing', async (t) => {
   const { files, config } = new CrossEncoder('bert');
   const changed = (more) => ({
