@@ -7,7 +7,9 @@
 #include <murmur_hooks.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <iterator>
 #include <map>
@@ -93,6 +95,7 @@ class TemplateStudy {
   ChatManners run(common_chat_template& usual, common_chat_template& for_tools) {
     learn_tools(for_tools);
     learn_thinking(usual);
+    if (usual.caps.supports_reasoning_effort) { learn_efforts(usual.source()); }
     learn_turns(usual, for_tools);
     return manners_;
   }
@@ -233,6 +236,24 @@ class TemplateStudy {
     }
   }
 
+  /// A template that takes any word knows the three usual levels, and others only if it names them.
+  void learn_efforts(const std::string& source) {
+    const std::array<std::string, 6> levels{"minimal", "low", "medium", "high", "xhigh", "max"};
+    const auto json = [&](int at) { return common_json(levels.at(at)).dump(); };
+    std::vector<int> known;  // descending, so that the higher of two equally near ones wins
+    for (int at = 5; at >= 0; --at) {
+      const bool is_named = (at >= 1 && at <= 3) || has_text(source, json(at)) ||
+                            has_text(source, "'" + levels.at(at) + "'");
+      if (is_named && !prompt(probe_with("reasoning_effort", json(at))).empty()) {
+        known.push_back(at);
+      }
+    }
+    for (int at = 0; at <= 5 && !known.empty(); ++at) {
+      const auto distance = [at](int other) { return std::abs(other - at); };
+      manners_.nearest_effort[json(at)] = json(std::ranges::min(known, {}, distance));
+    }
+  }
+
   [[nodiscard]] llama_tokens tokens_of(const std::string& text) const {
     return vocab_ == nullptr ? llama_tokens() : common_tokenize(vocab_, text, false, true);
   }
@@ -362,6 +383,10 @@ common_chat_params apply_templates(const common_chat_templates* templates,
     thinks = variables.emplace(it.variable, thinks ? it.on : it.off).first->second == it.on;
   } else if (!thinks && !manners->least_effort.empty()) {
     variables.emplace("reasoning_effort", common_json(manners->least_effort).dump());
+  }
+  if (const auto effort = variables.find("reasoning_effort");
+      effort != variables.end() && manners->nearest_effort.contains(effort->second)) {
+    effort->second = manners->nearest_effort.at(effort->second);
   }
   if (!inputs.tools.empty()) {
     // The template's own system text has only one of the two instructions.

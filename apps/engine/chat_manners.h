@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ struct ChatManners {
     std::string off = "false";
   } thinking_switch;
   std::string least_effort;  ///< for a template that has only levels
+  /// For each of OpenAI's efforts, the nearest level that the template knows; both as JSON.
+  std::map<std::string, std::string> nearest_effort;
   /// The tags around thoughts, if llama.cpp does not know them.
   std::string thoughts_start;
   std::string thoughts_end;

@@ -48,12 +48,12 @@ const llama_vocab* code_vocabulary() {
 /// One of the templates that llama.cpp ships, as the server uses it.
 class Shipped {
  public:
-  explicit Shipped(const std::string& name) {
+  explicit Shipped(const std::string& name, std::string source = "") {
     std::ifstream file(templates_folder() / (name + ".jinja"));
+    if (source.empty()) { source.assign(std::istreambuf_iterator<char>(file), {}); }
     options_.use_jinja = options_.prefill_assistant = true;
     options_.reasoning_format = COMMON_REASONING_FORMAT_DEEPSEEK;
-    options_.tmpls = common_chat_templates_init(nullptr, {std::istreambuf_iterator<char>(file), {}},
-                                                "<s>", "</s>");
+    options_.tmpls = common_chat_templates_init(nullptr, source, "<s>", "</s>");
   }
 
   [[nodiscard]] bool lists(const char* ability) const {
@@ -588,6 +588,22 @@ TEST(ChatManners, AModelWithLevelsThinksLeastIfItShouldNotThink) {
   const Shipped model("openai-gpt-oss-120b");
   EXPECT_TRUE(holds(model.prompt({kAsks}, R"({"reasoning_effort":"none"})"), "Reasoning: low"));
   EXPECT_TRUE(holds(model.prompt({kAsks}), "Reasoning: medium"));
+}
+
+TEST(ChatManners, AnEffortBecomesTheNearestLevelThatTheTemplateKnows) {
+  const Shipped any_word("openai-gpt-oss-120b");
+  const Shipped strict("", R"({% set it = reasoning_effort | default('medium') %}
+    {% if it not in ['low', 'medium', 'xhigh'] %}{{ raise_exception('no') }}{% endif %}
+    Reasoning: {{ it }}{% for m in messages %} {{ m.content }}{% endfor %})");
+  for (const auto& [asked, of_any_word, of_strict] :
+       {std::array<std::string, 3>{"minimal", "low", "low"},
+        {"medium", "medium", "medium"},
+        {"high", "high", "xhigh"},
+        {"max", "high", "xhigh"}}) {
+    const std::string fields = R"({"reasoning_effort":")" + asked + "\"}";
+    EXPECT_TRUE(holds(any_word.prompt({kAsks}, fields.c_str()), "Reasoning: " + of_any_word));
+    EXPECT_TRUE(holds(strict.prompt({kAsks}, fields.c_str()), "Reasoning: " + of_strict));
+  }
 }
 
 TEST(PlainTags, TheAnswerAfterThoughtsLosesItsTagsAndNoOtherDoes) {
