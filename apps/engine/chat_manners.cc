@@ -97,6 +97,9 @@ class TemplateStudy {
     learn_thinking(usual);
     if (usual.caps.supports_reasoning_effort) { learn_efforts(usual.source()); }
     learn_turns(usual, for_tools);
+    manners_.fills_gaps =
+        vocab_ != nullptr && std::min({llama_vocab_fim_pre(vocab_), llama_vocab_fim_suf(vocab_),
+                                       llama_vocab_fim_mid(vocab_)}) != LLAMA_TOKEN_NULL;
     return manners_;
   }
 
@@ -412,6 +415,7 @@ common_chat_params apply_templates(const common_chat_templates* templates,
 void list_abilities(const common_chat_templates* templates, common_json& abilities) {
   const std::shared_ptr<const ChatManners> manners = manners_of(templates);
   abilities["takes_tools"] = manners->takes_tools;
+  abilities["fills_gaps"] = manners->fills_gaps;
   abilities["thinks"] = manners->thinks;
   abilities["thinks_unasked"] = manners->thinks_unasked;
   abilities["switches_thinking"] = !manners->thinking_switch.variable.empty();
@@ -444,6 +448,7 @@ int print_abilities(const char* path, bool checks_tensors) {
     const auto manners = manners_of(templates.get());
     if (manners->takes_tools) { std::puts("tools"); }
     if (manners->thinks) { std::puts("thinking"); }
+    if (manners->fills_gaps) { std::puts("insert"); }
   } catch (const std::exception& error) {
     std::fprintf(stderr, "%s\n", error.what());
     return 1;

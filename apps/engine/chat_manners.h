@@ -43,14 +43,16 @@ struct ChatManners {
 
   /// The texts between turns that are no control tokens, so that any message could contain them.
   std::vector<std::string> plain_marks;
+
+  bool fills_gaps = false;  ///< its vocabulary has the tokens that /infill needs
 };
 
 /// Requires templates that were loaded after install_hooks(). For any thread.
 [[nodiscard]] std::shared_ptr<const ChatManners> manners_of(const common_chat_templates* templates);
 
-/// Prints the lines "tools" and "thinking" if they apply to a model, whose weights it does not
-/// load. Returns the exit code.
-/// With `checks_tensors`, it fails unless the whole model would load. It reads no weights.
+/// Prints the lines "tools", "thinking" and "insert" if they apply to a model, whose weights it
+/// does not load. Returns the exit code. With `checks_tensors`, it fails unless the whole model
+/// would load. It reads no weights.
 int print_abilities(const char* path, bool checks_tensors);
 
 }  // namespace murmur

@@ -31,6 +31,7 @@ constexpr auto kOfferMembers = [](auto& offer, const auto& member) {
   member("tools", offer.takes_tools);
   member("thinks", offer.thinks);
   member("sees", offer.sees);
+  member("fills_gaps", offer.fills_gaps);
   member("ollama", offer.is_at_ollama);
   member("own", offer.is_own);
   member("loaded", offer.is_loaded);

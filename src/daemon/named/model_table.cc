@@ -221,6 +221,7 @@ void ModelTable::describe(const Entry& entry, wire::ModelOffer& offer) const {
   offer.takes_tools = !info.lacks_tools;
   offer.thinks = info.thinks;
   offer.sees = info.sees;
+  offer.fills_gaps = info.props.find(R"("fills_gaps":true)") != std::string::npos;
   if (info.gpu.empty()) { return; }
   offer.on_gpu = true;
   offer.gpu_bytes =

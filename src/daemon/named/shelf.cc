@@ -67,6 +67,7 @@ asio::awaitable<void> learn_abilities(std::string path, wire::ModelOffer& offer)
   const auto on_line = [&](const std::string& line) {
     offer.takes_tools = offer.takes_tools || line == "tools";
     offer.thinks = offer.thinks || line == "thinking";
+    offer.fills_gaps = offer.fills_gaps || line == "insert";
   };
   const auto child = engine::ChildProcess::start(
       executor,

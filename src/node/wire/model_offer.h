@@ -27,6 +27,7 @@ struct ModelOffer {
   bool takes_tools = false;
   bool thinks = false;
   bool sees = false;
+  bool fills_gaps = false;  ///< it can write the text between a prompt and a suffix
   bool is_at_ollama = false;
 
   bool is_own = false;     ///< the device answers plans with it

@@ -60,6 +60,7 @@ std::vector<std::string> abilities_of(const wire::ModelOffer& model) {
   if (model.kind != "chat") { return {model.kind}; }
   std::vector<std::string> abilities{"completion"};
   if (model.takes_tools) { abilities.emplace_back("tools"); }
+  if (model.fills_gaps) { abilities.emplace_back("insert"); }
   if (model.thinks) { abilities.emplace_back("thinking"); }
   if (model.sees) { abilities.emplace_back("vision"); }
   return abilities;
@@ -272,7 +273,12 @@ std::string list_json(const NodeService::Status& status, std::int64_t started_s,
 
 std::string show_json(const wire::ModelOffer& model, std::int64_t started_s) {
   JsonWriter out;
-  out.begin_object().member("modelfile", "").member("parameters", "").member("template", "");
+  // Some clients learn the context and the abilities only from these two texts.
+  const std::string context = "num_ctx " + std::to_string(model.context_tokens);
+  const std::string tools = model.takes_tools ? "{{ .Tools }}" : "";
+  out.begin_object().member("modelfile", "");
+  out.member("parameters", model.context_tokens > 0 ? context : "");
+  out.member("template", model.fills_gaps ? tools + "{{ .Prompt }}{{ .Suffix }}" : "");
   out.member("modified_at", modified_at(model, started_s));
   write_details(out, model);
   const std::string family = family_of(model);

@@ -158,6 +158,8 @@ TEST_F(OllamaTest, TheModelsAreThePlansAndTheLocalOne) {
   EXPECT_EQ(shown.at("details").at("parameter_size"), "1.5B");
   EXPECT_EQ(shown.at("model_info").at("murmur.context_length"), 4096);
   EXPECT_EQ(shown.at("capabilities").at(1), "tools");
+  EXPECT_EQ(shown.at("parameters"), "num_ctx 4096");
+  EXPECT_EQ(shown.at("template"), "") << "it cannot fill gaps";
   EXPECT_EQ(answer_to(post_to("/api/show", R"({"name":"murmur:moa"})")).status, 200U);
   EXPECT_EQ(answer_to(post_to("/api/show", R"({"model":"llama3.2"})")).status, 404U);
   EXPECT_EQ(json_of(answer_to(post_to("/api/pull", R"({"model":"tiny"})"))).at("status"),
