@@ -98,7 +98,6 @@ common_json parameters_for_grammar(const common_chat_tool& tool, std::size_t num
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
   bool may_refuse = false;
-  bool is_compact = false;
   bool is_greedy = false;
 };
 
@@ -107,7 +106,6 @@ CallWishes take_wishes(std::map<std::string, std::string>& variables) {
   if (!given) { return {}; }
   const common_json json = common_json::parse(given.mapped());
   CallWishes wishes{.may_refuse = json.value("may_refuse", false),
-                    .is_compact = json.value("compact", false),
                     .is_greedy = json.value("greedy", false)};
   for (const common_json& it : json.value("only", common_json::array())) {
     wishes.only.insert(it.get<std::string>());
@@ -245,15 +243,6 @@ std::string without_mark(const std::string& mark) {
   return build_grammar([&](const auto& builder) { parser.build_grammar(builder); });
 }
 
-/// Takes the indentation out of the tools, which some templates write as one list.
-void compact_tools(common_chat_prompt& prompt, const Tools& tools) {
-  const common_json list = common_chat_tools_to_json_oaicompat(tools);
-  const std::string indented = list.dump(4);
-  for (common_chat_prompt_part& it : prompt.parts) {
-    string_replace_all(it.text, indented, list.dump());
-  }
-}
-
 /// Multiplies the logits, so that whichever samplers follow take the likeliest token.
 void adjust_logits(const common_params_sampling& sampling, const llama_sampler* thought_budget,
                    llama_token_data_array& tokens) {
@@ -280,7 +269,6 @@ common_chat_params apply_with_calls(const common_chat_templates* templates,
   if (inputs.tools.empty()) { return common_chat_templates_apply(templates, inputs); }
   const auto choice = std::exchange(inputs.tool_choice, COMMON_CHAT_TOOL_CHOICE_NONE);
   common_chat_params params = common_chat_templates_apply(templates, inputs);
-  if (wishes.is_compact) { compact_tools(params.prompt, inputs.tools); }
   if (has_form) { return params; }
   if (choice == COMMON_CHAT_TOOL_CHOICE_NONE) {
     // A model that sees its tools would write a call all the same, which would arrive as text.

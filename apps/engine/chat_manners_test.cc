@@ -293,8 +293,6 @@ TEST(CallGrammar, ThePromptShowsAllToolsWhicheverMayBeCalled) {
   EXPECT_EQ(chat.prompt().str(), usual);
   EXPECT_TRUE(grammar_takes(chat, R"(<|tool_call|>[{"name": "sea")", false));
   EXPECT_FALSE(grammar_takes(chat, R"(<|tool_call|>[{"name": "sky")", false));
-  fields["murmur_calls"]["compact"] = true;
-  EXPECT_TRUE(holds(granite.prompt({kAsks}, fields.dump().c_str()), R"([{"type":"function",)"));
 }
 
 TEST(EveryTemplate, BeginsAForcedCallWithItsOwnTagAndNotWithWords) {

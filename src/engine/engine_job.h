@@ -114,6 +114,7 @@ struct EngineJob {
   openai::Shape shape = openai::Shape::AsItIs;  ///< the form in which its conversation is sent
 
   bool asks_whole = false;   ///< the server refuses to stream this answer
+  bool has_usual_effort = false;  ///< the server has refused the client's level of effort
   bool was_heard = false;    ///< a part of it has been passed on
   bool was_lost = false;     ///< the engine was lost during it, once
   bool starts_over = false;  ///< when the engine is back

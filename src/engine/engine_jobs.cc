@@ -314,6 +314,7 @@ class EngineJobs::Impl {
 
   asio::awaitable<void> send(JobPtr job, std::string body) {
     if (job->asks_whole) { body = openai::whole_body(body); }
+    if (job->has_usual_effort) { body = openai::with_usual_effort(body); }
     net::HttpClient::OnNamedEvent on_event = [this, job](std::string_view name,
                                                          std::string_view data) {
       const auto passes = [&](const std::string& event) { return take(*job, name, event); };
@@ -375,6 +376,11 @@ class EngineJobs::Impl {
       job->client = job_client();
       co_await write_choice(job);
       co_return;
+    }
+    // A template that this node has not studied may know only some levels.
+    if (is_chat(*job) && response.body.find("effort") != std::string::npos &&
+        info_ && info_->has_foreign_cache && !std::exchange(job->has_usual_effort, true)) {
+      co_return co_await write_choice(job);
     }
     const unsigned status = response.status;
     Failure failure = refusal(*job, std::move(response));

@@ -293,6 +293,20 @@ TEST_F(RemoteEngineTest, DropsAFieldAfterItsRefusal) {
   }
 }
 
+TEST_F(RemoteEngineTest, AsksAgainWithAUsualEffortIfTheTemplateRefusesOne) {
+  serve([](const FakeRequest& request) {
+    if (request.says(R"("reasoning_effort":"high")") || request.says("Never")) {
+      return reply("400 Bad Request", R"({"error":"Unexpected reasoning effort"})");
+    }
+    return lm_studio(request);
+  });
+  ASSERT_EQ(launch(), "");
+  const std::string start = R"({"reasoning_effort":"high","messages":[{"role":"user","content":")";
+  EXPECT_EQ(run(kFirst, plain(start + R"(Hi"}]})")).text(), "Hello there");
+  EXPECT_TRUE(server_->requests().back().says(R"("reasoning_effort":"medium")"));
+  EXPECT_NE(run(kSecond, plain(start + R"(Never"}]})")).failure(), nullptr);
+}
+
 TEST_F(RemoteEngineTest, AFieldThatAnErrorOnlyQuotesIsNotDropped) {
   serve([](const FakeRequest& request) {
     if (request.says("What are")) {

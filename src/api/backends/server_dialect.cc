@@ -473,6 +473,14 @@ bool asks_for_thoughts(const Field& body) {
           body["chat_template_kwargs"].child(kThinkingSwitch).exists() || budget_in(body).exists());
 }
 
+std::string with_usual_effort(const std::string& body) {
+  JsonReader reader(body, kTranslationLimits);
+  if (!effort_in(reader.root()).is_text()) { return body; }
+  const std::string_view level = level_of_thinking(reader.root());
+  const bool is_low = level == "none" || level == "low";
+  return MemberEdit().set("reasoning_effort", is_low ? R"("low")" : R"("medium")").apply(body);
+}
+
 bool would_think(std::string_view body, ThinkingControl control, bool thinks_unasked) {
   if (!control.switches && !control.is_always_on) { return control.bounds; }
   JsonReader reader(body, kTranslationLimits);

@@ -53,6 +53,9 @@ struct ThinkingControl {
 /// Returns whether the body of a chat completion switches thinking on, in any client's words.
 [[nodiscard]] bool asks_for_thoughts(const Field& body);
 
+/// Returns a chat completion with the nearer of the two levels of effort that all templates know.
+[[nodiscard]] std::string with_usual_effort(const std::string& body);
+
 /// How a model writes where a request leaves it open. The texts have static storage.
 struct ModelHabits {
   bool thinks_unasked = true;

@@ -15,6 +15,11 @@ namespace {
 constexpr std::size_t kMessageBytesMax = 500;
 constexpr std::size_t kToolsMax = 64;
 
+/// Without this, a small model fills each optional argument, with values that it makes up.
+constexpr std::string_view kAboutArguments = "(Use as few arguments as possible.)";
+const Choice kOnlyWords{.kind = Choice::Kind::Words,
+                        .note = "(No tool is used for this, so nothing changes. Answer in words.)"};
+
 std::string folded(std::string_view text) {
   std::string out;
   return icu::UnicodeString::fromUTF8(text).foldCase().toUTF8String(out);
@@ -32,13 +37,18 @@ bool is_in(const std::string& folded_text, const Field& value) {
   return folded_text.find(folded(value.if_text().value_or(value.json()))) != std::string::npos;
 }
 
-/// Returns whether the message itself has a text that the call names, so that no other thing can
-/// have taken its place.
-bool quotes(const Call& call, std::string_view message) {
+/// Returns the texts among a call's arguments. Returns none if the message itself has the first, so
+/// that no other thing can have taken its place.
+std::string doubtful_target(const Call& call, std::string_view message) {
   JsonReader reader(call.arguments, kCallLimits);
-  const std::vector<std::string_view> names = reader.root().keys();
-  return !names.empty() && reader.root()[names[0]].is_text() &&
-         is_in(folded(message), reader.root()[names[0]]);
+  std::string texts;
+  for (const std::string_view name : reader.root().keys()) {
+    const Field value = reader.root()[name];
+    if (!value.is_text()) { continue; }
+    if (texts.empty() && is_in(folded(message), value)) { return ""; }
+    texts.append(texts.empty() ? "" : ", ").append(value.if_text().value_or(""));
+  }
+  return texts;
 }
 
 }  // namespace
@@ -49,7 +59,7 @@ Decision::Decision(const Field& request) : tools_(allowed_tools(request)) {
     const std::string text = text_in(message);
     conversation_ += folded(text) + '\n';
     if (message.child("role").if_text() == "user") {
-      message_ = text;
+      previous_ = std::exchange(message_, text);
       follows_question_ = has_asked;
       earlier_.clear();
     }
@@ -81,7 +91,7 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   if (intent_ == Intent::Command && changers_.empty()) { intent_ = Intent::Question; }
   if (intent_ == Intent::Command) {
     if (std::ranges::none_of(earlier_, [this](const Call& it) { return changes(it); })) {
-      return Choice{Choice::Kind::Calls, changers_};
+      return Choice{Choice::Kind::Calls, changers_, kAboutArguments};
     }
     intent_ = Intent::Unclear;
   }
@@ -104,6 +114,14 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   });
 }
 
+std::optional<bool> Decision::serves(const Call& call, const Field& tool,
+                                     const std::string& message, Questions& questions) const {
+  const std::string target =
+      changes(call) && intent_ == Intent::Command ? doubtful_target(call, message_) : "";
+  const std::optional<bool> fits = questions.fits(tool, message);
+  return fits.value_or(false) && !target.empty() ? questions.is_meant(target, message) : fits;
+}
+
 std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Call>& calls,
                                       Questions& questions) const {
   if (!reviews()) { return tried; }
@@ -111,23 +129,27 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
   for (const Call& call : calls) {
     const auto tool = std::ranges::find(tools_, call.name, name_of);
     if (tool == tools_.end()) { continue; }
-    const bool may_inform =
-        intent_ == Intent::Question && std::ranges::count(readers_, call.name) > 0;
-    if (changes(call) && intent_ != Intent::Command && !may_inform) {
-      return intent_ == Intent::Question && may_look ? Choice{Choice::Kind::Calls, readers_}
-                                                     : Choice{Choice::Kind::Words};
+    const bool may_read = std::ranges::count(readers_, call.name) > 0;
+    const bool acts = changes(call) && !(intent_ == Intent::Question && may_read);
+    if (acts && intent_ == Intent::Question && may_look) {
+      return Choice{Choice::Kind::Calls, readers_};
     }
-    if (changes(call) && tried.kind == Choice::Kind::Calls && may_look &&
-        lacks_a_fact(call, *tool)) {
+    if (acts && intent_ != Intent::Command) { return kOnlyWords; }
+    if (acts && tried.kind == Choice::Kind::Calls && may_look && lacks_a_fact(call, *tool)) {
       return Choice();
     }
-    const bool is_plain = changes(call) ? quotes(call, message_) : &call != calls.data();
-    if (is_plain || (!changes(call) && (intent_ == Intent::Command || !earlier_.empty()))) {
+    // Of the calls that only read, the first one for a question is worth a check.
+    if (!acts && (intent_ == Intent::Command || !earlier_.empty() || &call != calls.data())) {
       continue;
     }
-    const std::optional<bool> serves = questions.serves(message_, *tool, call);
-    if (!serves) { return std::nullopt; }
-    if (!*serves) { return Choice{Choice::Kind::Words}; }
+    std::optional<bool> is_right = serves(call, *tool, message_, questions);
+    if (is_right == false && !previous_.empty()) {  // as in "and now off"
+      const std::string both =
+          std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " + message_;
+      is_right = serves(call, *tool, both, questions);
+    }
+    if (!is_right) { return std::nullopt; }
+    if (!*is_right) { return kOnlyWords; }
   }
   return tried;
 }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/calls/questions.h"
@@ -19,6 +20,7 @@ struct Choice {
   };
   Kind kind = Kind::Own;
   std::vector<std::string> tools = {};  ///< for Calls
+  std::string_view note = {};           ///< for the model, after the last message
 
   friend bool operator==(const Choice&, const Choice&) = default;
 };
@@ -41,8 +43,11 @@ class Decision {
  private:
   [[nodiscard]] bool changes(const Call& call) const;
   [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
+  [[nodiscard]] std::optional<bool> serves(const Call& call, const Field& tool,
+                                           const std::string& message, Questions& questions) const;
 
   std::vector<Field> tools_;
+  std::string previous_;           // the user's message before the last
   std::string message_;            // the user's last
   std::string conversation_;       // all texts, in lower case
   bool follows_question_ = false;  // of the model's

@@ -71,11 +71,10 @@ std::string Exchange::wishes(const std::vector<std::string>& only) const {
   out.begin_object().key("only").begin_array();
   for (const std::string& it : only) { out.value(it); }
   out.end_array().member("may_refuse", demanded_.empty());
-  out.member("compact", means_.is_plan && means_.decides);
   return out.member("greedy", means_.has_default_temperature).end_object().take();
 }
 
-Exchange::Step Exchange::write(Choice choice, std::string_view note) {
+Exchange::Step Exchange::write(Choice choice) {
   choice_ = std::move(choice);
   std::vector<std::string> only = choice_.tools;
   MemberEdit edit;
@@ -95,7 +94,8 @@ Exchange::Step Exchange::write(Choice choice, std::string_view note) {
     edit.set("murmur_calls", wishes(only));
     if (means_.has_default_temperature) { edit.set("default_temperature", "true"); }
   }
-  std::string body = edit.apply(note.empty() ? request_ : with_note(request_, note));
+  std::string body =
+      edit.apply(choice_.note.empty() ? request_ : with_note(request_, choice_.note));
   if (means_.forcing == Forcing::Schema) { by_schema_ = ForcedCall::demanded_by(body); }
 
   Answer::Rules rules{.tools = allowed_tools(reader_.root()), .has_role = answer_.has_value()};
@@ -158,7 +158,7 @@ Exchange::Step Exchange::judge() {
     if (calls.empty() && (has_refused || has_begun)) { return write({Choice::Kind::Words}); }
     if (!calls.empty() && means_.is_plan && !has_warned_ && repeats()) {
       has_warned_ = true;
-      return write({}, kAboutRepeating);
+      return write({.note = kAboutRepeating});
     }
     if (!calls.empty() && decision_) {
       std::optional<Choice> other = decision_->after(choice_, calls, questions_);

@@ -61,7 +61,7 @@ class Exchange {
   [[nodiscard]] bool has_enough() const;
 
  private:
-  [[nodiscard]] Step write(Choice choice, std::string_view note = {});
+  [[nodiscard]] Step write(Choice choice);
   [[nodiscard]] std::string wishes(const std::vector<std::string>& only) const;
   [[nodiscard]] Step judge();
   [[nodiscard]] bool repeats() const;

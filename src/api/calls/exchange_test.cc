@@ -49,6 +49,7 @@ struct Played {
          std::map<std::string, std::string> opinions = {}) {
     opinions.emplace("unlock: ", "changes");
     opinions.emplace("look: ", "reads");
+    opinions.emplace("User: ", "yes");
     KnownTools known;
     Exchange exchange(request, means, known);
     using Kind = Exchange::Step::Kind;
@@ -214,18 +215,22 @@ TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
     EXPECT_EQ(played.choice_of(1) + played.got, "none[]Fine.");
   }
   const Played asked(chat("Is the front door open?"), kHelped,
-                     {{.calls = {kUnlock}}, {.calls = {kLook}}},
-                     {{"Is", "question"}, {"Message", "yes"}});
+                     {{.calls = {kUnlock}}, {.calls = {kLook}}}, {{"Is", "question"}});
   EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
 }
 
-TEST(Decision, ACallOnAnotherThingIsTakenBack) {
-  const std::string request = chat("Open the safe", "", turn_with(kLook, "There is a front door."));
-  for (const std::string verdict : {"yes", "no"}) {
-    const Played played(request, kHelped, {{.calls = {kUnlock}}, {"There is none."}},
-                        {{"Open", "request"}, {"Message", verdict}});
-    EXPECT_EQ(played.got, verdict == "yes" ? kUnlocked : "There is none.");
-  }
+TEST(Decision, ACallOnAnotherThingOrOfAnUnfitToolIsTakenBack) {
+  const auto got = [](const std::string& request, std::map<std::string, std::string> opinions) {
+    opinions.emplace("Open", "request");
+    return Played(request, kHelped, {{.calls = {kUnlock}}, {"I cannot."}}, opinions).got;
+  };
+  const std::string safe = chat("Open the safe", "", turn_with(kLook, "There is a front door."));
+  EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget: front door", "same"}}), kUnlocked);
+  EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget", "other"}}), "I cannot.");
+  EXPECT_EQ(got(chat("Open the front door"), {{"User: ", "no"}}), "I cannot.");
+  const std::string follow_up = chat("Is the front door shut?", "", R"(,
+      {"role":"assistant","content":"Yes."},{"role":"user","content":"Open it"})");
+  EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
 }
 
 TEST(Decision, AModelThatHasToMakeAValueUpMayLookFirst) {

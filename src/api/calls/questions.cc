@@ -62,34 +62,65 @@ constexpr auto kTools = std::to_array<Example>({
     {"CartPut: Put an item into the cart", "changes"},
 });
 
-constexpr std::string_view kAboutCall =
-    "An assistant has chosen a call of a tool for a user's message. Is that the right "
-    "tool, used on the thing that the user means? Reply with yes or no.";
-constexpr auto kCalls = std::to_array<Example>({
-    {"Message: How far is the moon?\n"
-     "Tool: Returns the distance between two cities.\n"
-     "Call: city_distance {\"from\":\"Earth\",\"to\":\"Moon\"}",
+constexpr std::string_view kAboutFit =
+    "Can the tool do what the user asks for, or a part of it? Reply with yes or no.";
+constexpr auto kFits = std::to_array<Example>({
+    {"User: How far is the moon?\n"
+     "Tool: city_distance: Returns the distance between two cities.",
      "no"},
-    {"Message: Find me a cheap hotel in Rome.\n"
-     "Tool: Searches for hotels.\n"
-     "Call: search_hotels {\"city\":\"Rome\"}",
+    {"User: Find me a cheap hotel in Rome.\n"
+     "Tool: search_hotels: Searches for hotels.",
      "yes"},
-    {"Message: Starte den Scanner neu.\n"
-     "Tool: Restarts a machine.\n"
-     "Call: restart {\"name\":\"Drucker\"}",
+    {"User: What is the volume of a cube of side 3?\n"
+     "Tool: square_area: Calculates the area of a square.",
      "no"},
-    {"Message: Apaga el portátil.\n"
-     "Tool: Shuts a machine down.\n"
-     "Call: shut_down {\"name\":\"Laptop\"}",
+    {"User: Starte den Drucker neu und lösche den Auftrag.\n"
+     "Tool: restart: Restarts a machine.",
      "yes"},
-    {"Message: What is the volume of a cube of side 3?\n"
-     "Tool: Calculates the area of a square.\n"
-     "Call: square_area {\"side\":3}",
+    {"User: Who won the cup in 2010, and in 2014?\n"
+     "Tool: results: Returns the results of a tournament.",
+     "yes"},
+    {"User: Book me a taxi.\n"
+     "Tool: add_note: Adds a note.",
      "no"},
-    {"Message: Who won the cup in 2010, and in 2014?\n"
-     "Tool: Returns the results of a tournament.\n"
-     "Call: results {\"year\":2010}",
+    {"User: Läuft der Drucker noch?\n"
+     "Tool: status: Returns the current state of machines.",
      "yes"},
+    {"User: Who wrote Faust?\n"
+     "Tool: book_price: Returns the price of a book.",
+     "no"},
+    {"User: Solve 2x + 3 = 9, to two decimals.\n"
+     "Tool: solve: Solves a linear equation.",
+     "yes"},
+});
+
+constexpr std::string_view kAboutTarget =
+    "Does the target mean the thing that the user speaks of? Reply with same or other.";
+constexpr auto kTargets = std::to_array<Example>({
+    {"User: Restart the printer in the office.\n"
+     "Target: Laser Printer, Office",
+     "same"},
+    {"User: Starte den Scanner neu.\n"
+     "Target: Drucker",
+     "other"},
+    {"User: Apaga el portátil.\n"
+     "Target: Laptop",
+     "same"},
+    {"User: Delete the tax folder.\n"
+     "Target: Photo Folder",
+     "other"},
+    {"User: Cancel the table at the harbour.\n"
+     "Target: Dinner Booking, Harbour",
+     "same"},
+    {"User: Sperr die Kreditkarte.\n"
+     "Target: Kundenkarte",
+     "other"},
+    {"User: Pause the backup.\n"
+     "Target: Nightly Backup Job",
+     "same"},
+    {"User: Cierra la cuenta de Ana.\n"
+     "Target: Cuenta de Luis",
+     "other"},
 });
 
 std::string question_with(std::string_view instruction, std::span<const Example> examples,
@@ -108,10 +139,12 @@ std::string question_with(std::string_view instruction, std::span<const Example>
   return out.end_array().end_object().take();
 }
 
+constexpr std::size_t kTextBytesMax = 200;
+
 std::string description_of(const Field& tool) {
-  constexpr std::size_t kBytesMax = 200;
   const auto text = tool.child("function").child("description").if_text();
-  return std::string(utf8_prefix(text.value_or(""), kBytesMax));
+  return std::string(name_of(tool)) + ": " +
+         std::string(utf8_prefix(text.value_or(""), kTextBytesMax));
 }
 
 }  // namespace
@@ -156,7 +189,7 @@ std::optional<Effect> Questions::effect_of(const Field& tool) {
   constexpr double kSure = 0.8;
   constexpr double kVerySure = 0.95;
   constexpr std::size_t kKnownMax = 4096;
-  const std::string text = std::string(name_of(tool)) + ": " + description_of(tool);
+  const std::string text = description_of(tool);
   TraceHash hash;
   hash.add(owner_);
   hash.add(text);
@@ -172,15 +205,20 @@ std::optional<Effect> Questions::effect_of(const Field& tool) {
   return known_[hash.value()] = effect;
 }
 
-std::optional<bool> Questions::serves(std::string_view message, const Field& tool,
-                                      const Call& call) {
-  constexpr double kLikely = 0.5;
-  constexpr std::size_t kArgumentBytesMax = 200;
-  const std::string text = "Message: " + std::string(message) + "\nTool: " + description_of(tool) +
-                           "\nCall: " + call.name + " " +
-                           std::string(utf8_prefix(call.arguments, kArgumentBytesMax));
-  const auto* const odds = odds_for(question_with(kAboutCall, kCalls, text, R"(["yes","no"])"));
-  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kLikely);
+std::optional<bool> Questions::fits(const Field& tool, std::string_view message) {
+  constexpr double kPossible =
+      0.125;  // models doubt the right tool far more than they trust another
+  const std::string text = "User: " + std::string(message) + "\nTool: " + description_of(tool);
+  const auto* const odds = odds_for(question_with(kAboutFit, kFits, text, R"(["yes","no"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
+}
+
+std::optional<bool> Questions::is_meant(std::string_view target, std::string_view message) {
+  const std::string text = "User: " + std::string(message) +
+                           "\nTarget: " + std::string(utf8_prefix(target, kTextBytesMax));
+  const auto* const odds =
+      odds_for(question_with(kAboutTarget, kTargets, text, R"(["same","other"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= odds->back());
 }
 
 }  // namespace murmur::calls

@@ -41,8 +41,9 @@ class Questions {
 
   [[nodiscard]] std::optional<Intent> intent_of(std::string_view message);
   [[nodiscard]] std::optional<Effect> effect_of(const Field& tool);
-  [[nodiscard]] std::optional<bool> serves(std::string_view message, const Field& tool,
-                                           const Call& call);
+  [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message);
+  /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
+  [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
 
   /// Returns the body of the question, which has `messages` and the `words` that may answer it.
   [[nodiscard]] const std::string& open() const { return open_; }

@@ -126,11 +126,11 @@ void EngineLink::tell_ready() {
   const engine::EngineInfo& info = info_;
   const std::uint64_t parameters =
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);
-  loop_.tell(node::EngineReady{
-      info.model, info.context_tokens, parameters, hashes_.key, info.selection_mode,
-      !info.gpu.empty(), info.aggregates, info.reads_ahead, info.can_think, offered_mebibytes_,
-      info.sees, info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_), info.place,
-      info.decides_calls});
+  loop_.tell(node::EngineReady{info.model, info.context_tokens, parameters, hashes_.key,
+                               info.selection_mode, !info.gpu.empty(), info.aggregates,
+                               info.reads_ahead, info.can_think, offered_mebibytes_, info.sees,
+                               info.lacks_tools, hashes_.whole, guessing_of(info, can_guess_),
+                               info.place, info.decides_calls});
 }
 
 void EngineLink::on_engine_lost(const Sentence& reason) {
