@@ -269,9 +269,11 @@ class EngineJobs::Impl {
     calls::Means means{.owner = context_of(*job.generation).custody.owner};
     if (traits_.forces_calls) { means.forcing = calls::Forcing::Choice; }
     if (!info_) { return means; }
-    if (!info_->has_foreign_cache && !info_->lacks_tools) { means.forcing = calls::Forcing::OwnTag; }
+    if (!info_->has_foreign_cache && !info_->lacks_tools) {
+      means.forcing = calls::Forcing::OwnTag;
+    }
     if (const prompt::ChatGeneration* const chat = chat_of(job)) {
-      means.is_plan = true;
+      means.is_plan = chat->sampling.decides_calls != false;  // false for a named model too
       means.decides = chat->sampling.decides_calls.value_or(info_->decides_calls);
       means.has_default_temperature = chat->sampling.is_default_temperature && choices_of(job) == 1;
     }

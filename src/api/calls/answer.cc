@@ -74,15 +74,28 @@ std::vector<std::string> Answer::take(std::string_view given) {
   if (choice.is_object()) {
     const Field delta = choice["delta"];
     MemberEdit edit;
-    text_ += delta.child("content").if_text().value_or("");
-    if (rules_.drops_words && delta.child("content").exists()) { edit.remove("content"); }
     if (rules_.has_role && delta.child("role").exists()) { edit.remove("role"); }
     if (const Field pieces = delta.child("tool_calls"); pieces.size() > 0) {
       const std::string passed = take_pieces(pieces.entries());
       passed.empty() ? edit.remove("tool_calls") : edit.set("tool_calls", "[" + passed + "]");
     }
-    if (finish_reason_.empty()) { finish_reason_ = choice["finish_reason"].if_text().value_or(""); }
-    if (!edit.empty()) { chunk = with_delta(chunk, choice, edit); }
+    const std::string_view words = delta.child("content").if_text().value_or("");
+    text_ += words;
+    const bool holds = rules_.drops_words || (text_.size() < rules_.held_words && !has_streamed_);
+    if (holds && !words.empty()) { edit.remove("content"); }
+    if (!holds && std::exchange(sent_, text_.size()) + words.size() < text_.size()) {
+      edit.set("content", JsonWriter().value(text_).take());
+    }
+    MemberEdit ending;
+    if (finish_reason_.empty()) {
+      finish_reason_ = choice["finish_reason"].if_text().value_or("");
+      // A text in `stop` may have cut it.
+      if (!finish_reason_.empty() && !calls_.empty() && !is_whole(calls_.back())) {
+        finish_reason_ = "length";
+        ending.set("finish_reason", R"("length")");
+      }
+    }
+    if (!edit.empty() || !ending.empty()) { chunk = with_delta(chunk, choice, edit, ending); }
   }
   if (finish_reason_.empty() || reader.root().child("error").exists()) { return {chunk}; }
   end_.push_back(std::move(chunk));
@@ -97,12 +110,15 @@ std::vector<std::string> Answer::take(std::string_view given) {
 
 std::vector<std::string> Answer::rest(std::optional<std::size_t> cached_tokens) {
   std::vector<std::string> chunks = std::exchange(end_, {});
-  if (!has_streamed_ && !calls_.empty() && !chunks.empty()) {
-    const std::string choices =
-        R"([{"index":0,"finish_reason":null,"delta":{"tool_calls":[)" + all_calls() + "]}}]";
+  MemberEdit held;
+  if (!rules_.drops_words && sent_ < text_.size()) {
+    held.set("content", JsonWriter().value(text_).take());
+  }
+  if (!has_streamed_ && !calls_.empty()) { held.set("tool_calls", "[" + all_calls() + "]"); }
+  if (!held.empty() && !chunks.empty()) {
     MemberEdit edit;
-    edit.set("choices", choices).remove("usage").remove("timings");
-    chunks.insert(chunks.begin(), edit.apply(chunks.front()));
+    edit.set("choices", R"([{"index":0,"finish_reason":null,"delta":)" + held.apply("{}") + "}]");
+    chunks.insert(chunks.begin(), edit.remove("usage").remove("timings").apply(chunks.front()));
   }
   if (cached_tokens && cached_tokens < cached_tokens_) {
     for (std::string& it : chunks) { it = with_cached_tokens(it, *cached_tokens); }

@@ -18,6 +18,7 @@ class Answer {
   struct Rules {
     std::vector<Field> tools = {};  ///< their reader must outlive the answer
     std::size_t held_bytes = 0;     ///< of calls; beyond these, they stream
+    std::size_t held_words = 0;     ///< likewise, in bytes
     bool takes_one_call = false;
     bool drops_words = false;
     bool has_role = false;  ///< the client has it already, and some join two into one word
@@ -49,6 +50,7 @@ class Answer {
   std::vector<Call> calls_;
   std::size_t bytes_ = 0;  // of the calls
   bool has_streamed_ = false;
+  std::size_t sent_ = 0;  // of the text
   std::string finish_reason_;
   std::optional<std::size_t> cached_tokens_;
   std::vector<std::string> end_;  // from the chunk with the finish reason on

@@ -15,11 +15,6 @@ namespace {
 constexpr std::size_t kMessageBytesMax = 500;
 constexpr std::size_t kToolsMax = 64;
 
-/// Without this, a small model fills each optional argument, with values that it makes up.
-constexpr std::string_view kAboutArguments = "(Use as few arguments as possible.)";
-const Choice kOnlyWords{.kind = Choice::Kind::Words,
-                        .note = "(No tool is used for this, so nothing changes. Answer in words.)"};
-
 std::string folded(std::string_view text) {
   std::string out;
   return icu::UnicodeString::fromUTF8(text).foldCase().toUTF8String(out);
@@ -91,7 +86,7 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   if (intent_ == Intent::Command && changers_.empty()) { intent_ = Intent::Question; }
   if (intent_ == Intent::Command) {
     if (std::ranges::none_of(earlier_, [this](const Call& it) { return changes(it); })) {
-      return Choice{Choice::Kind::Calls, changers_, kAboutArguments};
+      return acting();
     }
     intent_ = Intent::Unclear;
   }
@@ -114,42 +109,68 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   });
 }
 
-std::optional<bool> Decision::serves(const Call& call, const Field& tool,
-                                     const std::string& message, Questions& questions) const {
-  const std::string target =
-      changes(call) && intent_ == Intent::Command ? doubtful_target(call, message_) : "";
-  const std::optional<bool> fits = questions.fits(tool, message);
-  return fits.value_or(false) && !target.empty() ? questions.is_meant(target, message) : fits;
+/// Without its note, a small model fills each optional argument, with values that it makes up.
+Choice Decision::acting() const {
+  return {Choice::Kind::Calls, changers_, "(Use as few arguments as possible.)"};
+}
+
+/// Without its note, a small model says that it has done what it was asked to.
+Choice Decision::only_words() const {
+  return {.kind = Choice::Kind::Words,
+          .note = intent_ == Intent::Command
+                      ? "(No tool has done this. Tell me briefly that you could not do it.)"
+                      : "(Answer in words, without a tool.)"};
+}
+
+Choice Decision::after_refusal(const Choice& tried) const {
+  if (!reviews()) { return {Choice::Kind::Words}; }
+  return tried == acting() && may_look() ? Choice{Choice::Kind::Calls, readers_} : only_words();
+}
+
+std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, const Field& tool,
+                                        Questions& questions) const {
+  const auto holds = [&](const auto& ask) {
+    const std::optional<bool> answer = ask(message_);
+    if (answer != false || previous_.empty()) { return answer; }
+    return ask(std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " +
+               message_);  // "now off"
+  };
+  const auto fits = holds([&](const std::string& it) { return questions.fits(tool, it); });
+  if (!fits) { return std::nullopt; }
+  if (!*fits) {
+    Choice others = acting();
+    others.tools.insert(others.tools.end(), readers_.begin(), readers_.end());
+    std::erase(others.tools, call.name);
+    return tried == acting() && !others.tools.empty() ? others : only_words();
+  }
+  const std::string target = doubtful_target(call, message_);
+  if (intent_ != Intent::Command || !changes(call) || target.empty()) { return tried; }
+  const auto is_meant =
+      holds([&](const std::string& it) { return questions.is_meant(target, it); });
+  if (!is_meant) { return std::nullopt; }
+  return *is_meant ? tried : only_words();
 }
 
 std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Call>& calls,
                                       Questions& questions) const {
   if (!reviews()) { return tried; }
-  const bool may_look = !readers_.empty() && earlier_.empty();
   for (const Call& call : calls) {
     const auto tool = std::ranges::find(tools_, call.name, name_of);
     if (tool == tools_.end()) { continue; }
     const bool may_read = std::ranges::count(readers_, call.name) > 0;
     const bool acts = changes(call) && !(intent_ == Intent::Question && may_read);
-    if (acts && intent_ == Intent::Question && may_look) {
+    if (acts && intent_ == Intent::Question && may_look()) {
       return Choice{Choice::Kind::Calls, readers_};
     }
-    if (acts && intent_ != Intent::Command) { return kOnlyWords; }
-    if (acts && tried.kind == Choice::Kind::Calls && may_look && lacks_a_fact(call, *tool)) {
+    if (acts && intent_ != Intent::Command) { return only_words(); }
+    if (acts && tried.kind == Choice::Kind::Calls && may_look() && lacks_a_fact(call, *tool)) {
       return Choice();
     }
-    // Of the calls that only read, the first one for a question is worth a check.
-    if (!acts && (intent_ == Intent::Command || !earlier_.empty() || &call != calls.data())) {
-      continue;
-    }
-    std::optional<bool> is_right = serves(call, *tool, message_, questions);
-    if (is_right == false && !previous_.empty()) {  // as in "and now off"
-      const std::string both =
-          std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " + message_;
-      is_right = serves(call, *tool, both, questions);
-    }
-    if (!is_right) { return std::nullopt; }
-    if (!*is_right) { return kOnlyWords; }
+    // Of the calls that only read, the first is checked, unless it prepares a command.
+    const bool prepares = intent_ == Intent::Command && tried.kind == Choice::Kind::Own;
+    if (!acts && (prepares || !earlier_.empty() || &call != calls.data())) { continue; }
+    std::optional<Choice> next = checked(tried, call, *tool, questions);
+    if (next != tried) { return next; }
   }
   return tried;
 }

@@ -37,14 +37,19 @@ class Decision {
   /// Returns `tried` if the calls that it has given may go to the client, or else what to try next.
   [[nodiscard]] std::optional<Choice> after(const Choice& tried, const std::vector<Call>& calls,
                                             Questions& questions) const;
+  /// Returns what to try after an attempt that has given no call.
+  [[nodiscard]] Choice after_refusal(const Choice& tried) const;
   /// Returns whether after() may take any call back.
   [[nodiscard]] bool reviews() const { return intent_ != Intent::Unclear; }
 
  private:
   [[nodiscard]] bool changes(const Call& call) const;
   [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
-  [[nodiscard]] std::optional<bool> serves(const Call& call, const Field& tool,
-                                           const std::string& message, Questions& questions) const;
+  [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
+  [[nodiscard]] Choice acting() const;
+  [[nodiscard]] Choice only_words() const;
+  [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,
+                                              const Field& tool, Questions& questions) const;
 
   std::vector<Field> tools_;
   std::string previous_;           // the user's message before the last

@@ -12,11 +12,13 @@ namespace {
 
 /// A longer call streams, as a file that an agent writes, and can no longer be taken back.
 constexpr std::size_t kHeldBytesMax = 2'000;
-/// A model that has written more words than these is answering, and not announcing a call.
-constexpr std::size_t kPreambleBytesMax = 200;
+/// The words with which a model announces a call go with that call, if it is taken back.
+constexpr std::size_t kHeldWordsMax = 120;
+/// A model that has written more words than these is answering, and no call will follow.
+constexpr std::size_t kPreambleBytesMax = 1'000;
 
 constexpr std::string_view kAboutRepeating =
-    "(You have made this call already, and this is its result. Make it again only if the user has "
+    "(You have made this call already, and its result is above. Make it again only if I have "
     "asked for that. Otherwise go on, or answer in words.)";
 
 bool is_same(const Call& one, const Call& other) {
@@ -35,7 +37,7 @@ std::unique_ptr<Exchange> Exchange::of(std::string_view request, const Means& me
     return nullptr;
   }
   auto exchange = std::make_unique<Exchange>(request, means, known);
-  const Field root = exchange->reader_.root();
+  const Field root = exchange->root_;
   const bool is_needed = root.child("tools").size() > 0 || answer_schema(root).exists();
   return is_needed ? std::move(exchange) : nullptr;
 }
@@ -43,16 +45,17 @@ std::unique_ptr<Exchange> Exchange::of(std::string_view request, const Means& me
 Exchange::Exchange(std::string_view request, const Means& means, KnownTools& known)
     : request_(request),
       reader_(request_, kCallLimits),
+      root_(reader_.root()),
       means_(means),
-      demanded_(demanded_tools(reader_.root())),
-      is_offered_(offers_tools(reader_.root())),
-      has_form_(answer_schema(reader_.root()).exists() ||
-                reader_.root()["response_format"].child("type").if_text() == "json_object"),
-      has_several_(reader_.root()["n"].if_number() > 1),
+      demanded_(demanded_tools(root_)),
+      is_offered_(offers_tools(root_)),
+      has_form_(answer_schema(root_).exists() ||
+                root_["response_format"].child("type").if_text() == "json_object"),
+      has_several_(root_["n"].if_number() > 1),
       questions_(known, means.owner) {
   if (has_several_ && means_.forcing == Forcing::OwnTag) { means_.forcing = Forcing::Schema; }
   if (means_.is_plan && means_.decides && is_offered_ && means_.forcing == Forcing::OwnTag) {
-    decision_.emplace(reader_.root());
+    decision_.emplace(root_);
   }
 }
 
@@ -98,11 +101,14 @@ Exchange::Step Exchange::write(Choice choice) {
       edit.apply(choice_.note.empty() ? request_ : with_note(request_, choice_.note));
   if (means_.forcing == Forcing::Schema) { by_schema_ = ForcedCall::demanded_by(body); }
 
-  Answer::Rules rules{.tools = allowed_tools(reader_.root()), .has_role = answer_.has_value()};
+  Answer::Rules rules{.tools = allowed_tools(root_), .has_role = answer_.has_value()};
   if (means_.is_plan || (has_own_tag && !demanded_.empty())) { rules.held_bytes = kHeldBytesMax; }
   if (decision_ && decision_->reviews()) { rules.held_bytes = SIZE_MAX; }
-  rules.takes_one_call =
-      !demanded_.empty() || reader_.root()["parallel_tool_calls"].json() == "false";
+  const bool may_repeat = means_.is_plan && !has_warned_ && !last_calls(root_).empty();
+  if (may_call && (may_repeat || rules.held_bytes == SIZE_MAX)) {
+    rules.held_words = kHeldWordsMax;
+  }
+  rules.takes_one_call = !demanded_.empty() || root_["parallel_tool_calls"].json() == "false";
   rules.drops_words = drops_form;
   if (answer_ && !cached_tokens_) { cached_tokens_ = answer_->cached_tokens(); }
   answer_.emplace(std::move(rules));
@@ -121,16 +127,14 @@ bool Exchange::has_enough() const {
 }
 
 bool Exchange::repeats() const {
-  JsonReader reader(request_, kCallLimits);
-  const std::vector<Call> last = last_calls(reader.root());
+  const std::vector<Call> last = last_calls(root_);
   return std::ranges::all_of(answer_->calls(), [&](const Call& call) {
     return std::ranges::any_of(last, [&](const Call& it) { return is_same(call, it); });
   });
 }
 
 std::optional<std::string> Exchange::fault() const {
-  JsonReader reader(request_, kCallLimits);
-  const std::vector<Field> tools = allowed_tools(reader.root());
+  const std::vector<Field> tools = allowed_tools(root_);
   for (const Call& call : answer_->calls()) {
     const auto tool = std::ranges::find(tools, call.name, name_of);
     if (tool == tools.end()) { continue; }
@@ -142,7 +146,7 @@ std::optional<std::string> Exchange::fault() const {
     }
   }
   if (!answer_->calls().empty() || answer_->finish_reason() != "stop") { return std::nullopt; }
-  const auto how = mismatch_of(answer_->text(), answer_schema(reader.root()).json(), Rigour::Whole);
+  const auto how = mismatch_of(answer_->text(), answer_schema(root_).json(), Rigour::Whole);
   return how ? std::optional("the model's answer breaks its schema " + *how) : std::nullopt;
 }
 
@@ -155,7 +159,11 @@ Exchange::Step Exchange::judge() {
   if (is_offered_ && choice_.kind != Choice::Kind::Words && may_take_back) {
     const bool has_refused = reason == "stop" && (has_form_ || trimmed(answer_->text()).empty());
     const bool has_begun = has_form_ && !trimmed(answer_->text()).empty();
-    if (calls.empty() && (has_refused || has_begun)) { return write({Choice::Kind::Words}); }
+    if (calls.empty() && (has_refused || has_begun)) {
+      return write(decision_ ? decision_->after_refusal(choice_) : Choice{Choice::Kind::Words});
+    }
+    // A call that a plan has forced must not go out without its review.
+    if (!decision_ && choice_.kind == Choice::Kind::Calls) { return write({}); }
     if (!calls.empty() && means_.is_plan && !has_warned_ && repeats()) {
       has_warned_ = true;
       return write({.note = kAboutRepeating});

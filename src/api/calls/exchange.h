@@ -69,6 +69,7 @@ class Exchange {
 
   std::string request_;
   JsonReader reader_;
+  const Field root_;
   Means means_;
   const std::vector<Field> demanded_;
   const bool is_offered_;

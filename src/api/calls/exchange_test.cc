@@ -149,6 +149,8 @@ TEST(Exchange, ACutCallIsNoCall) {
   const Call cut{"c3", "unlock", R"({"door":"ba)"};
   const Played played(chat("Open"), kPlan, {{.calls = {kUnlock, cut}, .finish = "length"}});
   EXPECT_EQ(played.got + played.finish, kUnlocked + "length");
+  const Played stopped(chat("Open"), kPlan, {{.calls = {cut}, .finish = "tool_calls"}});
+  EXPECT_EQ(stopped.got + stopped.finish, "length");
 }
 
 TEST(Exchange, OnlyTheFirstCallPassesIfTheClientForbidsSeveral) {
@@ -161,7 +163,7 @@ TEST(Exchange, TheSchemaWaitsUntilTheModelWantsWords) {
   const Played calls(chat("Warm?", kDegrees), kLocal, {{.text = "I look.", .calls = {kLook}}});
   EXPECT_FALSE(calls.sent[0].contains("response_format"));
   EXPECT_EQ(calls.got, "look{}");
-  for (const std::string& words : {std::string("It is warm."), std::string(300, 'a')}) {
+  for (const std::string& words : {std::string("It is warm."), std::string(2000, 'a')}) {
     const Played played(chat("Warm?", kDegrees), kLocal, {{words}, {R"({"degrees":20})"}});
     EXPECT_TRUE(played.sent.at(1).contains("response_format"));
     EXPECT_EQ(played.got + played.finish, R"({"degrees":20}stop)");
@@ -188,10 +190,14 @@ TEST(Exchange, AForcedCallThatBreaksItsSchemaIsWrittenAgainAsJson) {
 
 TEST(Exchange, APlanLetsAModelThatRepeatsItsCallChooseOnceMore) {
   const std::string request = chat("Open", "", turn_with(kUnlock, "ok"));
-  const Attempt again{.calls = {{"c9", "unlock", R"({ "door": "front door" })"}}};
+  const Attempt again{.text = "I open it.",
+                      .calls = {{"c9", "unlock", R"({ "door": "front door" })"}}};
   EXPECT_EQ(Played(request, kPlan, {again, {"Done."}}).got, "Done.");
   EXPECT_EQ(Played(request, kPlan, {again, {.calls = {kUnlock}}}).got, kUnlocked);
   EXPECT_EQ(Played(request, kPlan, {{.calls = {kLook}}}).got, "look{}");
+  EXPECT_EQ(Played(request, kPlan, {again, {"Done."}}).sent[1].at("messages").at(2).at("content"),
+            "ok");
+  EXPECT_EQ(Played(request, kPlan, {{std::string(500, 'a')}}).got, std::string(500, 'a'));
   EXPECT_EQ(Played(request, kLocal, {again}).sent.size(), 1U);
   const std::string asked_again =
       chat("Open", "", turn_with(kUnlock, "ok") + R"(,{"role":"user","content":"Again"})");
@@ -219,7 +225,7 @@ TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
   EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
 }
 
-TEST(Decision, ACallOnAnotherThingOrOfAnUnfitToolIsTakenBack) {
+TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   const auto got = [](const std::string& request, std::map<std::string, std::string> opinions) {
     opinions.emplace("Open", "request");
     return Played(request, kHelped, {{.calls = {kUnlock}}, {"I cannot."}}, opinions).got;
@@ -227,10 +233,30 @@ TEST(Decision, ACallOnAnotherThingOrOfAnUnfitToolIsTakenBack) {
   const std::string safe = chat("Open the safe", "", turn_with(kLook, "There is a front door."));
   EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget: front door", "same"}}), kUnlocked);
   EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget", "other"}}), "I cannot.");
-  EXPECT_EQ(got(chat("Open the front door"), {{"User: ", "no"}}), "I cannot.");
   const std::string follow_up = chat("Is the front door shut?", "", R"(,
       {"role":"assistant","content":"Yes."},{"role":"user","content":"Open it"})");
   EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
+}
+
+TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
+  const auto played = [](const Attempt& first, const char* about_looking) {
+    return Played(chat("Show the front door"), kHelped, {first, {.calls = {kLook}}, {"I cannot."}},
+                  {{"Show", "request"},
+                   {"User: ", "same"},
+                   {"User: Show the front door\nTool: unlock", "no"},
+                   {"User: Show the front door\nTool: look", about_looking}});
+  };
+  for (const Attempt& first : {Attempt{"I open it.", {kUnlock}}, Attempt{}}) {
+    EXPECT_EQ(played(first, "yes").choice_of(1) + played(first, "yes").got,
+              R"(required["look"]look{})");
+    EXPECT_EQ(played(first, "no").got, "I cannot.");
+  }
+}
+
+TEST(Decision, AForcedCallWhoseReviewFailsIsLeftToTheModel) {
+  const Played played(chat("Open the front door"), kHelped, {{.calls = {kUnlock}}, {"Sure?"}},
+                      {{"Open", "request"}, {"User: ", "perhaps"}});
+  EXPECT_EQ(played.choice_of(1) + played.got, "auto[]Sure?");
 }
 
 TEST(Decision, AModelThatHasToMakeAValueUpMayLookFirst) {

@@ -38,7 +38,8 @@ constexpr std::array<std::string_view, 13> kLimits{
     "minProperties", "maxProperties", "uniqueItems"};
 constexpr std::array<std::string_view, 6> kPaths{"properties", "items", "anyOf",
                                                  "allOf",      "$ref",  "$defs"};
-constexpr std::size_t kReferencesMax = 100'000;
+/// A step is a reference, a pattern, or one of ICU's steps in a match: under a millisecond.
+constexpr std::size_t kStepsMax = 2'000;
 
 /// Moves our keywords into the member "own", as a text. Drops those that rest on std::regex or only
 /// annotate.
@@ -56,9 +57,14 @@ void take_own_keywords(json::object& part) {
   if (!own.empty()) { part["own"] = json::serialize(own); }
 }
 
+/// A value may match several alternatives once keywords are dropped, and a grammar allows that too.
+void allow_several_matches(json::object& part) {
+  if (part.contains("oneOf")) { part["anyOf"] = json::value(part.at("oneOf")); }
+  part.erase("oneOf");
+}
+
 /// Leaves only the `limits`, and the keywords that lead to them.
 void keep_only(json::object& part, std::span<const std::string_view> limits) {
-  if (part.contains("oneOf")) { part["anyOf"] = json::value(part.at("oneOf")); }
   for (auto* it = part.begin(); it != part.end();) {
     const std::string_view key = it->key();
     const bool stays = std::ranges::count(limits, key) + std::ranges::count(kPaths, key) > 0 ||
@@ -67,13 +73,25 @@ void keep_only(json::object& part, std::span<const std::string_view> limits) {
   }
 }
 
-bool matches(const std::string& text, const std::string& pattern) {
-  constexpr std::int32_t kStepsMax = 100;  // in ICU's unit, which takes about a millisecond
+/// Throws if a check has used up its steps. It runs on the thread that serves all clients.
+void take_step(std::size_t& steps_left) {
+  if (steps_left == 0) { throw std::length_error("the check takes too long"); }
+  --steps_left;
+}
+
+bool matches(const std::string& text, const std::string& pattern, std::size_t& steps_left) {
+  if (pattern.empty()) { return true; }
+  take_step(steps_left);
   UErrorCode status = U_ZERO_ERROR;
   const icu::UnicodeString letters = icu::UnicodeString::fromUTF8(text);
   icu::RegexMatcher matcher(icu::UnicodeString::fromUTF8(pattern), letters, 0, status);
   if (U_FAILURE(status) != 0) { return true; }
-  matcher.setTimeLimit(kStepsMax, status);
+  std::size_t* const counter = &steps_left;
+  const auto goes_on = [](const void* given, std::int32_t /*steps*/) -> UBool {
+    std::size_t& left = **static_cast<std::size_t* const*>(given);
+    return static_cast<UBool>(left > 0 && --left > 0);
+  };
+  matcher.setMatchCallback(goes_on, static_cast<const void*>(&counter), status);
   const bool is_found = matcher.find(status) != 0;
   if (U_FAILURE(status) != 0) { throw std::length_error("the pattern takes too long"); }
   return is_found;
@@ -100,7 +118,9 @@ class OwnKeywords : public valijson::constraints::PolyConstraint {
 /// Checks values against one schema. Throws if that is invalid or takes too long.
 class Checker {
  public:
-  explicit Checker(json::object plain) : root_(std::move(plain)) {
+  Checker(json::object plain, std::size_t& steps_left)
+      : root_(std::move(plain)),
+        steps_left_(steps_left) {
     change_parts(root_, take_own_keywords);
   }
 
@@ -151,24 +171,24 @@ class Checker {
                 const Place& place, valijson::ValidationResults* results) {
     const double unit = number_at(own, "multipleOf");
     const bool is_broken =
-        (value.isString() && !matches(value.getString(), text_at(own, "pattern"))) ||
+        (value.isString() && !matches(value.getString(), text_at(own, "pattern"), steps_left_)) ||
         (value.isNumber() && unit > 0 &&
-         std::abs(std::remainder(value.getNumber(), unit)) > unit / 1e6);
+         std::abs(std::remainder(value.getNumber(), unit)) >
+             (unit / 1e6) + (std::abs(value.getNumber()) / 1e15));
     if (is_broken && results != nullptr) { results->pushError(place, json::serialize(own)); }
     const json::object* const target = target_of(own, root_);
     const auto* const adapted = dynamic_cast<const Adapted*>(&value);
     if (is_broken || target == nullptr || adapted == nullptr) { return !is_broken; }
-    if (++references_ > kReferencesMax || ++depth_ > kDepthMax / 4) {
-      throw std::length_error("the references do not end");
-    }
+    take_step(steps_left_);
+    if (++depth_ > kDepthMax / 4) { throw std::length_error("the references do not end"); }
     const bool does_fit = fits(*target, *adapted, place, results);
     --depth_;
     return does_fit;
   }
 
   json::object root_;
+  std::size_t& steps_left_;
   std::map<const json::object*, valijson::Schema> parsed_;
-  std::size_t references_ = 0;
   std::size_t depth_ = 0;
 };
 
@@ -176,25 +196,29 @@ class Checker {
 
 std::optional<std::string> mismatch_of(std::string_view text, std::string_view schema,
                                        Rigour rigour) {
+  std::optional<std::string> found;
   try {
     const json::parse_options options{.max_depth = kDepthMax};
     const json::value value = json::parse(text, {}, options);
-    const json::object plain = plain_schema(json::parse(schema, {}, options));
+    json::object plain = plain_schema(json::parse(schema, {}, options));
+    change_parts(plain, allow_several_matches);
+    std::size_t steps_left = kStepsMax;
     const auto problem_with = [&](std::span<const std::string_view> limits) {
       json::object rest = plain;
       change_parts(rest, [&](json::object& part) { keep_only(part, limits); });
-      return Checker(std::move(rest)).first_problem(value);
+      return Checker(std::move(rest), steps_left).first_problem(value);
     };
-    const auto problem =
-        rigour == Rigour::Whole ? Checker(plain).first_problem(value) : problem_with(kLimits);
+    const auto problem = rigour == Rigour::Whole ? Checker(plain, steps_left).first_problem(value)
+                                                 : problem_with(kLimits);
     if (!problem) { return std::nullopt; }
+    found = "at " + problem->first + " (" + problem->second + ")";
     for (const std::string_view& limit : kLimits) {  // Valijson names no keyword
       if (const auto it = problem_with({&limit, 1})) {
         return "at " + it->first + ", by \"" + std::string(limit) + "\" (" + it->second + ")";
       }
     }
-    return "at " + problem->first + " (" + problem->second + ")";
-  } catch (const std::exception&) { return std::nullopt; }
+    return found;
+  } catch (const std::exception&) { return found; }
 }
 
 }  // namespace murmur::calls

@@ -178,7 +178,9 @@ std::string with_note(std::string_view request, std::string_view note) {
   json::value body = openai::parse_exactly(request, kDepthMax).value;
   json::array* const messages = member_list(body, "messages");
   if (messages == nullptr || messages->empty()) { return std::string(request); }
-  add_paragraph(messages->back(), note);
+  const std::string role = member_text(messages->back(), "role");
+  if (role == "user") { add_paragraph(messages->back(), note); }
+  if (role == "tool") { messages->push_back({{"role", "user"}, {"content", note}}); }
   return openai::write_exactly(body);
 }
 

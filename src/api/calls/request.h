@@ -50,8 +50,8 @@ struct Call {
 /// explains the fields of the answer's schema. With `sorts_tools`, those are in the order of their
 /// names, so that a client that shuffles them keeps its cache.
 [[nodiscard]] std::string readable(std::string request, bool sorts_tools);
-/// Returns the request with a paragraph at the end of its last message, so that all before it stays
-/// in the cache.
+/// Returns the request with a note of the user's at its end, so that all before it stays in the
+/// cache. An answer that is to be continued gets none.
 [[nodiscard]] std::string with_note(std::string_view request, std::string_view note);
 
 }  // namespace murmur::calls

@@ -64,7 +64,7 @@ TEST(Mismatch, NamesThePlaceAndTheKeyword) {
         {"pattern", R"("unknown")", R"("D-12345")", R"({"pattern":"[0-9]{5}"})"},
         {"pattern", R"("abcd")", R"("abc1")", R"({"pattern":"^(?=.*\\d)\\w{4}$"})"},
         {"pattern", R"("äöü")", R"("äö")", R"({"pattern":"^\\D{2}$"})"},
-        {"multipleOf", "19.995", "19.99", R"({"multipleOf":0.01})"},
+        {"multipleOf", "19.995", "1234567890.12", R"({"multipleOf":0.01})"},
         {"uniqueItems", "[1,1]", "[1,2]", R"({"uniqueItems":true})"},
         {"maxLength", R"("äöü")", R"("äö")", R"({"oneOf":[{"maxLength":2}]})"}}) {
     for (const Rigour rigour : {Rigour::Whole, Rigour::Limits}) {
@@ -87,6 +87,8 @@ TEST(Mismatch, LeavesAMissingArgumentOfAFreeCallToTheProgram) {
   EXPECT_NE(problem("{}", schema), "fits");
   EXPECT_EQ(problem("{}", schema, Rigour::Limits), "fits");
   EXPECT_EQ(problem("null", R"({"type":"string","nullable":true})"), "fits");
+  EXPECT_EQ(problem(R"("10:00:00Z")", R"({"oneOf":[{"format":"date"},{"format":"time"}]})"),
+            "fits");
 }
 
 TEST(Mismatch, EndsWhateverTheSchema) {
@@ -97,6 +99,13 @@ TEST(Mismatch, EndsWhateverTheSchema) {
       problem('"' + std::string(200'000, '1') + '"', R"({"pattern":"^\\d+$","format":"date"})"),
       "fits");
   EXPECT_EQ(problem("1", R"({"type":"float"})"), "fits");
+  std::string doubling = R"({"$ref":"#/$defs/30","$defs":{"0":{"pattern":"(a+)+b|$"})";
+  for (int i = 1; i <= 30; ++i) {
+    const std::string half = R"({"$ref":"#/$defs/)" + std::to_string(i - 1) + "\"}";
+    doubling.append(",\"" + std::to_string(i)).append(R"(":{"allOf":[)");
+    doubling.append(half).append(",").append(half).append("]}");
+  }
+  EXPECT_FALSE(mismatch_of(R"("aaaaaaaaaaaaaaaa")", doubling + "}}", Rigour::Whole));
 }
 
 }  // namespace
