@@ -15,7 +15,7 @@
 #include <variant>
 
 #include "any_order.h"
-#include "api/calls/schema.h"
+#include "api/calls/calls.h"
 #include "hooks.h"
 
 namespace murmur {

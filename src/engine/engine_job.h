@@ -13,7 +13,7 @@
 #include "answers/prompt/generation.h"
 #include "api/backends/conversation_shape.h"
 #include "api/backends/server_dialect.h"
-#include "api/calls/exchange.h"
+#include "api/calls/calls.h"
 #include "api/chat/api_error.h"
 #include "api/chat/chat_request.h"
 #include "base/failure.h"

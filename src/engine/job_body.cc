@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "answers/prompt/token_estimate.h"
-#include "api/calls/request.h"
+#include "api/calls/calls.h"
 #include "api/chat/chat_request.h"
 #include "api/chat/chat_translation.h"
 #include "api/chat/request_fields.h"

@@ -308,9 +308,15 @@ TEST(ChatRequest, FieldsForTheAnswersFormArePassedOnUnchanged) {
 TEST(ChatRequest, WithoutSuchFieldsThereIsNoForm) {
   for (const std::string_view more :
        {"", R"(,"n":1,"tools":[],"logprobs":false,"top_logprobs":3)",
-        R"(,"tool_choice":"none","tools":[{}],"response_format":{"type":"text"})"}) {
+        R"(,"tool_choice":"none","response_format":{"type":"text"})"}) {
     EXPECT_EQ(taken(body_with(more)).chat.form, nullptr) << more;
   }
+}
+
+TEST(ChatRequest, ToolsThatMayNotBeCalledStayInThePrompt) {
+  const auto form = taken(body_with(R"(,"tool_choice":"none","tools":[{}])")).chat.form;
+  EXPECT_EQ(form->fields, R"("tools":[{}],"tool_choice":"none")");
+  EXPECT_FALSE(form->offers_tools);
 }
 
 TEST(ChatRequest, BoundsTheFormOfAnAnswer) {
