@@ -122,7 +122,7 @@ test('the part on tool calls shows its marks, which a restart keeps', async (t) 
     if (!tools) return 'A';
     withTools += 1;
     // The model switches something on, whatever it is told.
-    const call = { name: tools[0].function.name, arguments: '{"device":"lamp"}' };
+    const call = { name: 'switch_on', arguments: '{"device":"lamp"}' };
     return { tool_calls: [{ index: 0, id: 'a', type: 'function', function: call }] };
   });
   const desk = await gossipNode(t, 'desk', ['up'], flagsFor('modest-1b'));

@@ -173,9 +173,9 @@ test('a search works beside a chat model that fills the memory, and loads once',
   const input = ['the cat'];
   assert.equal((await post(desk, '/v1/embeddings', { model: 'sense', input })).data.length, 1);
   assert.equal(engines(desk).match(/sense\.gguf/g).length, 1);
-  // A client's own texts are never cut.
   const documents = ['the red boat '.repeat(500)];
-  assert.ok((await post(desk, '/v1/rerank', { model: 'judge', query: 'cat', documents })).error);
+  const ranked = await post(desk, '/v1/rerank', { model: 'judge', query: 'cat', documents });
+  assert.ok(ranked.murmur_truncated.tokens > 0);
   await becomes(desk, 'oak');
   assert.equal(count(desk, 'unloading oak'), 0);
   assert.match(logOf(desk), /unloading judge: it is idle, and memory is short/);
