@@ -362,9 +362,11 @@ bool restricts_answer(const openai::Field& body) {
 
 /// Returns whether a translated message has tools, restricts thoughts, or demands JSON.
 bool needs_translation(const openai::Field& chat) {
+  const openai::Field choice = chat["tool_choice"];
   return chat["response_format"].exists() || chat["reasoning_effort"].exists() ||
          chat["chat_template_kwargs"].child("enable_thinking").exists() ||
-         chat["tools"].size() > 0;
+         chat["tools"].size() > 0 || chat["parallel_tool_calls"].exists() ||
+         (choice.exists() && choice.json() != R"("auto")");
 }
 
 /// Returns Anthropic's answer to `max_tokens: 0`, with which its clients fill a prompt cache. A

@@ -32,7 +32,8 @@ for (const family of ['granite', 'qwen35']) {
     const post = await engineOf(t, family);
     const chat = (messages, more) =>
       post('/v1/chat/completions', { messages, max_tokens: 1, ...unthinking, ...more });
-    const question = (text) => [user('An example.'), { role: 'assistant', content: 'a' }, user(text)];
+    const example = [user('An example.'), { role: 'assistant', content: 'a' }];
+    const question = (text) => [...example, user(text)];
     const expected = new Map();
     for (const text of ['One thing?', 'Quite another?']) {
       const reply = await chat(question(text), { logprobs: true, top_logprobs: 20 });
@@ -73,6 +74,7 @@ test('a call is written at temperature 0, and thoughts are still sampled', async
   const greedy = { murmur_calls: { greedy: true } };
   assert.equal(await different(call, unthinking), 4);
   assert.equal(await different(call, { ...unthinking, ...greedy }), 1);
-  const thinking = { messages: [user('Go'), { role: 'assistant', reasoning_content: 'Hm', content: '' }] };
+  const begun = { role: 'assistant', reasoning_content: 'Hm', content: '' };
+  const thinking = { messages: [user('Go'), begun] };
   assert.equal(await different((it) => it.reasoning_content, { ...thinking, ...greedy }), 4);
 });
