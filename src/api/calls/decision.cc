@@ -158,7 +158,7 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
     const auto tool = std::ranges::find(tools_, call.name, name_of);
     if (tool == tools_.end()) { continue; }
     const bool may_read = std::ranges::count(readers_, call.name) > 0;
-    const bool acts = changes(call) && !(intent_ == Intent::Question && may_read);
+    const bool acts = changes(call) && (intent_ != Intent::Question || !may_read);
     if (acts && intent_ == Intent::Question && may_look()) {
       return Choice{Choice::Kind::Calls, readers_};
     }

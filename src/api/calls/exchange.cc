@@ -112,7 +112,8 @@ Exchange::Step Exchange::write(Choice choice) {
   rules.drops_words = drops_form;
   if (answer_ && !cached_tokens_) { cached_tokens_ = answer_->cached_tokens(); }
   answer_.emplace(std::move(rules));
-  return {Step::Kind::Write, by_schema_ ? by_schema_->request() : std::move(body)};
+  if (by_schema_) { body = by_schema_->request(); }
+  return {Step::Kind::Write, std::move(body)};
 }
 
 std::vector<std::string> Exchange::take(std::string_view chunk) {
