@@ -11,7 +11,7 @@
 
 // The questions of one token on which a plan's decision rests. Each is a small chat of examples,
 // apart from the client's conversation: among many tools, a small model takes every sentence for a
-// command. docs/research/acting.md has the measurements.
+// command. See docs/decisions/0039-calls.md.
 
 namespace murmur::calls {
 
