@@ -10,7 +10,7 @@
 namespace murmur {
 
 /// Writes rules of a grammar in which the members of an object come in any order. With a fixed
-/// order, a model that begins with the second argument can no longer write the first.
+/// order, a model that begins with the second argument cannot write the first.
 class AnyOrder {
  public:
   struct Member {

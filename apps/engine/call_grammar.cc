@@ -94,7 +94,7 @@ common_json parameters_for_grammar(const common_chat_tool& tool, std::size_t num
   }
 }
 
-/// What a node wants of the calls in one answer; see api/calls/README.md.
+/// Holds a node's wishes for the calls in one answer; see api/calls/README.md.
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
   bool may_refuse = false;

@@ -166,7 +166,7 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
     if (acts && tried.kind == Choice::Kind::Calls && may_look() && lacks_a_fact(call, *tool)) {
       return Choice();
     }
-    // Of the calls that only read, the first is checked, unless it prepares a command.
+    // A call that only reads is checked if it is the first and does not prepare a command.
     const bool prepares = intent_ == Intent::Command && tried.kind == Choice::Kind::Own;
     if (!acts && (prepares || !earlier_.empty() || &call != calls.data())) { continue; }
     std::optional<Choice> next = checked(tried, call, *tool, questions);

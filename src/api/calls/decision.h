@@ -11,7 +11,7 @@
 
 namespace murmur::calls {
 
-/// What a model may write in one attempt at an answer.
+/// Says what a model may write in one attempt at an answer.
 struct Choice {
   enum class Kind : std::uint8_t {
     Own,    ///< whatever it likes

@@ -10,7 +10,7 @@
 namespace murmur::calls {
 namespace {
 
-/// A longer call streams, as a file that an agent writes, and can no longer be taken back.
+/// A longer call streams, as a file that an agent writes, so it cannot be taken back.
 constexpr std::size_t kHeldBytesMax = 2'000;
 /// The words with which a model announces a call go with that call, if it is taken back.
 constexpr std::size_t kHeldWordsMax = 120;

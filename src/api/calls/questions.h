@@ -29,7 +29,7 @@ enum class Effect : std::uint8_t {
   Any,  ///< it runs commands or code
 };
 
-/// What one model has said about tools, by a hash of the owner and the question.
+/// Keeps one model's verdicts on tools, by a hash of the owner and the question.
 using KnownTools = std::map<std::uint64_t, Effect>;
 
 /// Holds the model's answers. A function that needs a further one returns nothing, and open() then

@@ -8,7 +8,7 @@
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
 
-// What a chat completion says about tools and schemas. Each function requires a JSON object.
+// Reads a chat completion's tools and schemas. Each function requires a JSON object.
 
 namespace murmur::calls {
 
