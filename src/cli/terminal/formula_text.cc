@@ -17,19 +17,26 @@ constexpr std::array<Symbol, 32> kSymbols{{
     {"times", "×"},      {"div", "÷"},         {"cdot", "·"},       {"pm", "±"},     {"leq", "≤"},
     {"le", "≤"},         {"geq", "≥"},         {"ge", "≥"},         {"neq", "≠"},    {"ne", "≠"},
     {"approx", "≈"},     {"equiv", "≡"},       {"to", "→"},         {"infty", "∞"},  {"pi", "π"},
-    {"rightarrow", "→"}, {"implies", "⇒"},     {"Rightarrow", "⇒"}, {"degree", "°"}, {"circ", "°"},
+    {"rightarrow", "→"}, {"implies", "⇒"},     {"Rightarrow", "⇒"}, {"degree", "°"}, {"circ", "∘"},
     {"ldots", "..."},    {"dots", "..."},      {"sum", "∑"},        {"int", "∫"},    {"alpha", "α"},
     {"beta", "β"},       {"theta", "θ"},       {"Delta", "Δ"},      {"quad", "  "},  {"left", ""},
     {"right", ""},       {"displaystyle", ""},
 }};
-constexpr std::array<std::string_view, 9> kPlainGroups{
-    "text", "boxed", "mathrm", "mathbf", "textbf", "mathit", "operatorname", "bar", "overline"};
+constexpr std::array<std::string_view, 7> kPlainGroups{"text",   "boxed",  "mathrm",      "mathbf",
+                                                       "textbf", "mathit", "operatorname"};
+/// A superscript that is one of these has a character of its own.
+constexpr std::array<Symbol, 3> kRaised{{{"2", "²"}, {"3", "³"}, {"∘", "°"}}};
 
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_of_number(char c) { return is_digit(c) || c == '.'; }
 
 /// In brackets if it would be misread beside an operator.
 std::string as_operand(const std::string& text) {
-  const bool is_single = text.find_first_of(" +-*/=") == std::string::npos;
+  const std::string_view bare = std::string_view(text).substr(text.starts_with("√") ? 3 : 0);
+  const bool is_single = std::ranges::all_of(bare, is_of_number) ||
+                         std::ranges::all_of(bare, is_letter) ||
+                         std::ranges::find(kSymbols, bare, &Symbol::second) != kSymbols.end();
   return is_single ? text : "(" + text + ")";
 }
 
@@ -40,7 +47,7 @@ class FormulaReader {
   /// Reads up to the end of the group or of the formula.
   std::string read() {
     std::string text;
-    while (!rest_.empty() && rest_.front() != '}') { text += part(); }
+    while (!rest_.empty() && rest_.front() != '}') { text += part(trimmed(text)); }
     return text;
   }
   /// Reads on after a closing brace that opened nothing.
@@ -51,21 +58,44 @@ class FormulaReader {
   }
 
  private:
-  std::string part() {
+  /// `before` is the text of the group so far.
+  std::string part(std::string_view before = {}) {
     const char c = rest_.front();
     if (c == '{') { return group(); }
     rest_.remove_prefix(1);
-    if (c == '\\') { return command(); }
-    if (c == '^' && (rest_.starts_with('2') || rest_.starts_with('3'))) {
-      const char power = rest_.front();
-      rest_.remove_prefix(1);
-      return power == '2' ? "²" : "³";
+    if (c == '\\') { return command(before); }
+    if (c != '^' && c != '_') { return std::string(1, c); }
+    if (rest_.size() > 1 && is_digit(rest_[0]) && is_digit(rest_[1])) {
+      return std::string(1, c);  // 2^30 is not 2³0
     }
-    return std::string(1, c);
+    const std::string script = group();
+    const auto raised = std::ranges::find(kRaised, script, &Symbol::first);
+    if (c == '^' && raised != kRaised.end()) { return std::string(raised->second); }
+    return c + as_operand(script) + gap();
+  }
+
+  /// Returns a space if a digit follows, which would seem to belong to what was just read.
+  [[nodiscard]] std::string gap() const {
+    return !rest_.empty() && is_digit(rest_.front()) ? " " : "";
+  }
+
+  /// In brackets if a neighbour would seem to belong to its numerator or denominator.
+  std::string fraction(std::string_view before) {
+    const std::string above = as_operand(group());
+    const std::string text = above + "/" + as_operand(group());
+    const char last = before.empty() ? ' ' : before.back();
+    const char next = trimmed(rest_).empty() ? ' ' : trimmed(rest_).front();
+    if (is_letter(last) || last == '/' || before.ends_with("÷") || is_letter(next) ||
+        std::string_view("^(0123456789").find(next) != std::string_view::npos ||
+        rest_.starts_with("\\sqrt") || rest_.starts_with("\\pi")) {
+      return "(" + text + ")";
+    }
+    return is_digit(last) ? " " + text : text;  // a mixed number
   }
 
   /// A group in braces, or a single part.
   std::string group() {
+    while (rest_.starts_with(' ')) { rest_.remove_prefix(1); }
     if (rest_.empty()) { return {}; }
     if (rest_.front() != '{') { return part(); }
     rest_.remove_prefix(1);
@@ -77,19 +107,26 @@ class FormulaReader {
     return text;
   }
 
-  std::string command() {
+  std::string command(std::string_view before) {
     const auto end = std::ranges::find_if_not(rest_, is_letter);
     const std::string_view name = rest_.substr(0, static_cast<std::size_t>(end - rest_.begin()));
     if (name.empty()) { return spacing(); }
     rest_.remove_prefix(name.size());
-    if (name.ends_with("frac")) {
-      const std::string above = as_operand(group());
-      return above + "/" + as_operand(group());
+    if (name.ends_with("frac")) { return fraction(before); }
+    if (name == "sqrt" && !rest_.starts_with('[')) {
+      const std::string root = "√" + as_operand(group());
+      return root + gap();
     }
-    if (name == "sqrt") { return "√" + as_operand(group()); }
     if (std::ranges::find(kPlainGroups, name) != kPlainGroups.end()) { return group(); }
     const auto symbol = std::ranges::find(kSymbols, name, &Symbol::first);
-    return symbol != kSymbols.end() ? std::string(symbol->second) : "\\" + std::string(name);
+    if (symbol != kSymbols.end()) { return std::string(symbol->second); }
+    std::string text = "\\" + std::string(name);
+    if (rest_.starts_with('[') && rest_.find(']') != std::string_view::npos) {
+      text += rest_.substr(0, rest_.find(']') + 1);
+      rest_.remove_prefix(rest_.find(']') + 1);
+    }
+    while (rest_.starts_with('{')) { text += "{" + group() + "}"; }
+    return text;
   }
 
   /// After a backslash: a space of some width, a new line, or a character that means itself.
@@ -123,8 +160,10 @@ std::string FormulaText::add(std::string_view text) {
 
 void FormulaText::take(char c, std::string& out) {
   if (held_.empty()) {
-    if (c == '`') { is_code_ = !is_code_; }
-    (c == '\\' && !is_code_ ? held_ : out) += c;
+    // Code ends with as many backquotes as it began with.
+    if (c != '`' && quotes_ >= fence_) { fence_ = fence_ == 0 ? quotes_ : 0; }
+    quotes_ = c == '`' ? quotes_ + 1 : 0;
+    (c == '\\' && fence_ == 0 ? held_ : out) += c;
     return;
   }
   held_ += c;

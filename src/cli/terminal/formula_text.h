@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -18,12 +19,13 @@ class FormulaText {
  private:
   void take(char c, std::string& out);
 
-  std::string held_;      // a backslash, or the formula so far with its first delimiter
-  bool is_code_ = false;  // between backquotes
+  std::string held_;        // a backslash, or the formula so far with its first delimiter
+  std::size_t quotes_ = 0;  // the backquotes that came last, in a row
+  std::size_t fence_ = 0;   // the backquotes that began the present code; 0 outside code
 };
 
 /// Returns a formula without its delimiters as plain text: "\frac{1}{2} \times 4" as "1/2 × 4".
-/// Commands that it does not know stay.
+/// Commands that it does not know stay, with their braces.
 [[nodiscard]] std::string plain_formula(std::string_view latex);
 
 }  // namespace murmur::cli

@@ -2,6 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <utility>
+#include <vector>
+
+#include "base/rng.h"
+#include "cli/terminal/layout.h"
+
 namespace murmur::cli {
 namespace {
 
@@ -24,9 +30,54 @@ TEST(FormulaText, LeavesEverythingElse) {
        {R"(C:\times\new)", R"(`\(a\)` and ```\[b\]```)", R"(\(a)", "a \\", R"(5 \ 3)"}) {
     EXPECT_EQ(shown(text), text);
   }
-  EXPECT_EQ(shown(R"(\(\foo{a}\))"), R"(\fooa)");
+  EXPECT_EQ(shown(R"(\(\foo{a}\))"), R"(\foo{a})");
   const std::string endless = "\\(" + std::string(5000, 'a');
   EXPECT_EQ(shown(endless), endless);
+}
+
+/// Pieces of answers, and how each must be shown.
+const std::vector<std::pair<std::string, std::string>> kAnswerPieces{
+    {R"(\(\binom{5}{2}\))", R"(\binom{5}{2})"},
+    {R"(\(0.\overline{3}\))", R"(0.\overline{3})"},
+    {R"(\(\cancel{3}4\))", R"(\cancel{3}4)"},
+    {R"(\(\sqrt[3]{8} + \sqrt{2}3\))", R"(\sqrt[3]{8} + √2 3)"},
+    {R"(\(2^{n+1} a_{i-1} 2^30 x^{2} 10^{12}\))", "2^(n+1) a_(i-1) 2^30 x² 10^12"},
+    {R"(\(2\frac{1}{2}\))", "2 1/2"},
+    {R"(\(6 \div \frac{1}{2}\))", "6 ÷ (1/2)"},
+    {R"(\(\frac{1}{2}x + \frac{1}{2x} = \frac 1 2\))", "(1/2)x + 1/(2x) = 1/2"},
+    {R"(\(\frac{6}{2\times3}\))", "6/(2×3)"},
+    {R"(\(90^\circ, f \circ g\))", "90°, f ∘ g"},
+    {"```\necho `\nsed 's/\\(a\\)//'\n```", ""},
+    {R"(``\(a\)``)", ""},
+    {"408.", ""},
+    {"2*3*4 = 24", ""},
+    {"$a=$b", ""},
+    {"Use the <div> tag", ""},
+    {"- [x] ![a cat](cat.png)", ""},
+    {R"(\\nas\home)", ""},
+    {"長*寬*高", ""},
+};
+
+TEST(FormulaText, ShowsEveryPieceOfARandomAnswerInOrder) {
+  const auto unspaced = [](std::string text) {
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
+    return text;
+  };
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    Rng rng(seed);
+    std::string written;
+    std::string expected;
+    for (const auto& [piece, plain] : rng.sample(kAnswerPieces, 8)) {
+      const char* const gap = rng.below(2) == 0 ? " " : "\n";
+      written += piece + gap;
+      expected += (plain.empty() ? piece : plain) + gap;
+    }
+    ASSERT_EQ(shown(written), expected) << "seed " << seed;
+    WordWrap wrap;
+    const std::size_t columns = 5 + rng.below(80);
+    const std::string wrapped = wrap.add(expected, columns);
+    ASSERT_EQ(unspaced(wrapped + wrap.finish(columns)), unspaced(expected)) << "seed " << seed;
+  }
 }
 
 TEST(FormulaText, SurvivesUnbalancedBraces) {
