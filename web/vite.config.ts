@@ -11,7 +11,22 @@ export default defineConfig(({ command }) => ({
     renderBuiltUrl: (file, { hostType }) =>
       hostType === 'html' ? `page/${file}` : { relative: true },
   },
-  server: { proxy: { '^/(v1|murmur|props)': { target: node, changeOrigin: true, headers: { Origin: node } } } },
+  server: {
+    proxy: {
+      '^/(v1|murmur|props)': { target: node, changeOrigin: true, headers: { Origin: node } },
+    },
+  },
+  // The content security policy allows no font, and Temml's style sheet names one.
+  css: {
+    postcss: {
+      plugins: [
+        {
+          postcssPlugin: 'no-fonts',
+          Once: (css) => void css.walkAtRules('font-face', (it) => void it.remove()),
+        },
+      ],
+    },
+  },
   esbuild: { jsx: 'automatic', jsxImportSource: 'preact' },
   build: {
     target: ['es2022', 'safari15'],

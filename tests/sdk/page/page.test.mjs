@@ -261,7 +261,7 @@ test('a text of a model can do nothing but be read', { skip }, async (t) => {
   assert.equal(await page.locator('.document math').count(), 1);
   await page.getByText('A List<String> of 1~2 天，3~4 天').waitFor();
   assert.equal(await page.locator('.document strong').textContent(), '這是「重點」。');
-  await page.getByText('one', { exact: true }).click();
+  await page.getByText('>one</a>').click();
   assert.equal(await page.title(), 'Murmur');
   assert.deepEqual(asked.filter((url) => !url.startsWith(node.url)), []);
 });

@@ -1,13 +1,22 @@
-// The pure modules of the page, for tests without a browser.
+// Single modules of the page, for tests that call them directly.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const web = fileURLToPath(new URL('../../../web', import.meta.url));
 
-/** Compiles a module of web/src with all that it imports, and imports it. */
-export async function pageModule(path) {
+async function compiled(path, options) {
   const { build } = await import(join(web, 'node_modules/esbuild/lib/main.js'));
   const entryPoints = [join(web, 'src', path)];
-  const { outputFiles } = await build({ entryPoints, bundle: true, format: 'esm', write: false });
-  return import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+  const { outputFiles } = await build({ entryPoints, bundle: true, write: false, ...options });
+  return outputFiles[0].text;
+}
+
+/** Compiles a module of web/src with all that it imports, and imports it. */
+export const pageModule = async (path) =>
+  import(`data:text/javascript,${encodeURIComponent(await compiled(path, { format: 'esm' }))}`);
+
+/** Compiles a module of web/src, and makes it the global `name` of a browser's page. */
+export async function injectModule(page, path, name) {
+  const options = { globalName: name, loader: { '.css': 'empty' } };
+  await page.evaluate(`${await compiled(path, options)}; void (globalThis.${name} = ${name})`);
 }

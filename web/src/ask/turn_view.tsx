@@ -12,7 +12,7 @@ import { RerankerHint } from '../documents/reranker_hint.tsx';
 import { Passages, Sources } from '../documents/sources.tsx';
 import { textOf, timeLeft, withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
-import { rendered, renderedInert } from '../markdown.ts';
+import { type Allowed, rendered } from '../markdown.ts';
 import { say, Why } from '../saying.tsx';
 import { Question } from './question.tsx';
 import { Verdict } from './verdict.tsx';
@@ -21,16 +21,22 @@ import { Verdict } from './verdict.tsx';
 function isAboutDocuments(turns: Turn[]): boolean {
   if (turns.some(({ files, answer }) => files?.length || answer.report || answer.reading))
     return true;
-  if (turns.some((it) => it.pictures.length > 0 || it.isImported)) return true;
+  if (turns.some((it) => it.pictures.length > 0)) return true;
   // Only the end of an answer tells whether the node has read a long message as a document.
   return turns.at(-1)?.answer.path === undefined && turns.some((it) => isLong(it.question));
 }
 
-function Document({ text, isInert }: { text: string; isInert: boolean }) {
+/** A stranger may have written a document that the model has obeyed, or a file of chats. */
+function allowedIn(turns: Turn[]): Allowed {
+  const formulas = !isAboutDocuments(turns);
+  return { formulas, links: formulas && !turns.some((it) => it.isImported) };
+}
+
+function Document({ text, links, formulas }: { text: string } & Allowed) {
   const place = useRef<HTMLDivElement>(null);
   useEffect(
-    () => place.current?.replaceChildren((isInert ? renderedInert : rendered)(text)),
-    [text, isInert],
+    () => place.current?.replaceChildren(rendered(text, { links, formulas })),
+    [text, links, formulas],
   );
   return <div class="document" ref={place} />;
 }
@@ -254,9 +260,7 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
           <p>{answer.thoughts}</p>
         </details>
       )}
-      {answer.text && (
-        <Document text={textOf(answer)} isInert={isAboutDocuments([...earlier, turn])} />
-      )}
+      {answer.text && <Document text={textOf(answer)} {...allowedIn([...earlier, turn])} />}
       {(answer.isCutOff || onlyThought) && (
         <p class="left-out" role="note">
           {onlyThought ? w.onlyThought : w.cutOff}
