@@ -113,6 +113,53 @@ test('after a search in vain, a button reads the rest', { skip }, async (t) => {
   assert.equal(await button.count(), 0);
 });
 
+test('many files are folded, except those that need a look', { skip }, async (t) => {
+  const { node, page } = await start(t, { viewport: { width: 360, height: 640 } });
+  const files = (from, count) =>
+    Object.fromEntries(
+      Array.from({ length: count }, (_, at) => [`${from + at}.txt`, `${from + at}`]),
+    );
+  const names = (place) => page.locator(`${place} .chip bdi`).allTextContents();
+  await attach(page, files(1, 6));
+  assert.equal((await names('.composer')).length, 6);
+  node.onUpload = (name) => name === '60.txt' && { status: 422, message: 'it has no text' };
+  await choose(page, files(7, 54));
+  await chip(page, '60.txt').getByText('it has no text').waitFor();
+  assert.deepEqual(await names('.composer'), ['1.txt', '2.txt', '3.txt', '60.txt']);
+  await page.getByRole('button', { name: 'Show all 60 files' }).press('Enter');
+  await page.getByRole('button', { name: 'Remove 30.txt' }).click();
+  await page.getByRole('button', { name: 'Show fewer files' }).click();
+  await put(page, 'Sum it up.');
+  assert.equal(namesIn(await node.asked()).length, 58);
+  assert.deepEqual(await names('.question'), ['1.txt', '2.txt', '3.txt']);
+  await page.getByRole('button', { name: 'Show all 58 files' }).click();
+  assert.equal((await names('.question')).length, 58);
+});
+
+test('a library is deleted only after a question that counts its chats', { skip }, async (t) => {
+  const { node, page } = await start(t);
+  const data = [{ id: 'library-house', name: 'house', files: 2, local: false }];
+  node.documents.add('library-house');
+  node.routes['GET /murmur/library'] = () => [200, { data }];
+  node.routes['DELETE /murmur/library'] = () => [200, data.pop()];
+  await reload(page);
+  await page.getByText('Libraries').click();
+  await page.getByRole('button', { name: 'house (2)' }).click();
+  await put(page, 'Where is the key?');
+  (await node.asked()).end('In the shed.');
+  const remove = page.getByRole('button', { name: 'Delete the library: house' });
+  const questions = [];
+  page.once('dialog', (dialog) => questions.push(dialog.message()) && dialog.dismiss());
+  await remove.click();
+  assert.match(questions[0], /house \(2 files\).* 1 chat here cannot go on/);
+  await reload(page);
+  await page.getByText('Libraries').click();
+  page.once('dialog', (dialog) => dialog.accept());
+  await remove.click();
+  await remove.waitFor({ state: 'detached' });
+  assert.deepEqual(data, []);
+});
+
 test('files and folders are dropped in any view, and pasted', { skip }, async (t) => {
   const { node, page } = await start(t);
   const folder = scratch(t);

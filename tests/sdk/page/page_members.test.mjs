@@ -72,7 +72,8 @@ test('a deletion names the devices that it has not reached', { skip }, async (t)
   node.routes['DELETE /murmur/library'] = () => [200, { murmur: away('pi-0381') }];
   await reload(page);
   await page.getByText('Libraries').click();
-  await press(page, 'Remove house');
+  page.once('dialog', (dialog) => dialog.accept());
+  await press(page, 'Delete the library: house');
   await isTold('Not reached: pi.');
 });
 

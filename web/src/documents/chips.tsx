@@ -1,5 +1,6 @@
 // Files as chips: those of the question that is being written, and those of a turn.
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import { words } from '../language.ts';
 import { Alert, say } from '../saying.tsx';
 import { type Attachment, attachments, detach, enqueue } from './attachments.ts';
@@ -36,6 +37,46 @@ function Chip({ name, extent, isRefused, onRemove, children }: ChipProps) {
   );
 }
 
+const chipsMax = 6;
+const chipsFolded = 3;
+
+interface ChipsProps<T> {
+  all: T[];
+  /** Says which ones stay in view while the list is folded. */
+  needsLook?: (item: T) => boolean;
+  children: (item: T) => ComponentChildren;
+}
+
+/** A list that is folded if it is long. */
+function Chips<T>({ all, needsLook, children }: ChipsProps<T>) {
+  const w = words.value;
+  const [isOpen, setOpen] = useState(false);
+  if (all.length === 0) return null;
+  const folds = all.length > chipsMax;
+  const shown = all.filter((it, at) => isOpen || !folds || at < chipsFolded || needsLook?.(it));
+  return (
+    <ul class="chips" aria-label={w.files}>
+      {folds && (
+        <li class="fold">
+          <button
+            type="button"
+            class="link"
+            aria-expanded={isOpen}
+            onClick={() => setOpen(!isOpen)}
+          >
+            {isOpen ? w.fewerFiles : w.allFiles(all.length)}
+          </button>
+        </li>
+      )}
+      {shown.map(children)}
+    </ul>
+  );
+}
+
+/** Returns whether a file is on its way, or the node has said something about it. */
+const hasNews = ({ sent, accepted, refusal }: Attachment) =>
+  accepted ? accepted.notes.length > 0 : sent !== undefined || refusal !== undefined;
+
 function State({ attachment }: { attachment: Attachment }) {
   const w = words.value;
   const { name, sent, accepted, refusal } = attachment;
@@ -65,10 +106,9 @@ export function Attachments({ onText }: { onText: (text: string) => void }) {
     detach(attachment);
     onText(attachment.pasted ?? '');
   };
-  if (attachments.value.length === 0) return null;
   return (
-    <ul class="chips" aria-label={w.files}>
-      {attachments.value.map((it) => (
+    <Chips all={attachments.value} needsLook={hasNews}>
+      {(it) => (
         <Chip
           key={it.name}
           name={it.name}
@@ -83,8 +123,8 @@ export function Attachments({ onText }: { onText: (text: string) => void }) {
             </button>
           )}
         </Chip>
-      ))}
-    </ul>
+      )}
+    </Chips>
   );
 }
 
@@ -95,17 +135,16 @@ export function Files({
   files: ChatFile[];
   onRemove?: (file: ChatFile) => void;
 }) {
-  if (files.length === 0) return null;
   return (
-    <ul class="chips" aria-label={words.value.files}>
-      {files.map((it) => (
+    <Chips all={files}>
+      {(it) => (
         <Chip
           key={it.name}
           name={it.name}
           extent={extentOf(it)}
           onRemove={onRemove && (() => onRemove(it))}
         />
-      ))}
-    </ul>
+      )}
+    </Chips>
   );
 }

@@ -1,6 +1,7 @@
 // The folders that the node keeps, so that a question needs no upload.
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { chats } from '../chats.ts';
 import { NodeError } from '../coded.ts';
 import { words } from '../language.ts';
 import {
@@ -14,6 +15,7 @@ import {
 import { noteRemains } from '../remains.tsx';
 import { Alert } from '../saying.tsx';
 import { attachLibrary } from './attachments.ts';
+import { filesOf } from './files.ts';
 import { libraries } from './texts.ts';
 import { type Cause, causeOf } from './uploads.ts';
 
@@ -59,31 +61,30 @@ async function update(chosen: File[], onProgress: (done: number, all: number) =>
 
 function Row({ library, work }: { library: Library; work: (task: Promise<unknown>) => void }) {
   const w = words.value;
-  const { name, files, local } = library;
+  const { id, name, files, local } = library;
   const makePrivate = () =>
     confirm(w.staysPrivate(name)) && work(makeLibraryPrivate(name).then(noteRemains));
+  const remove = () => {
+    const asking = chats.value.filter((it) => filesOf(it.turns).some((file) => file.id === id));
+    if (confirm(w.deletesLibrary(name, files, asking.length)))
+      work(removeFromLibrary(name).then(noteRemains));
+  };
   return (
     <li>
-      <div>
-        <button class="link" onClick={() => attachLibrary(library)}>
-          {w.askLibrary(name, files)}
-        </button>
-        <small>
-          {local ? w.isPrivate : w.isShared}{' '}
-          {!local && (
-            <button class="link" onClick={makePrivate}>
-              {w.makePrivate}
-            </button>
-          )}
-        </small>
-      </div>
-      <button
-        class="quiet"
-        aria-label={w.detach(name)}
-        onClick={() => work(removeFromLibrary(name).then(noteRemains))}
-      >
-        ×
+      <button class="link" onClick={() => attachLibrary(library)}>
+        {w.askLibrary(name, files)}
       </button>
+      <small>
+        {local ? w.isPrivate : w.isShared}{' '}
+        {!local && (
+          <button class="link" onClick={makePrivate}>
+            {w.makePrivate}
+          </button>
+        )}{' '}
+        <button class="link" aria-label={`${w.deleteLibrary}: ${name}`} onClick={remove}>
+          {w.deleteLibrary}
+        </button>
+      </small>
     </li>
   );
 }

@@ -6,6 +6,8 @@ export const en = {
   dropHere: 'Drop files or folders to ask about them',
   files: 'Files',
   detach: (name: string) => `Remove ${name}`,
+  allFiles: (count: number) => `Show all ${count} files`,
+  fewerFiles: 'Show fewer files',
   pages: (count: number) => (count === 1 ? '1 page' : `${count} pages`),
   uploading: (name: string) => `Uploading ${name}`,
   extracting: (name: string) => `Getting the text of ${name}`,
@@ -84,6 +86,11 @@ export const en = {
   makePrivate: 'Make private',
   staysPrivate: (name: string) =>
     `From now on, no other device reads the library ${name}, until you remove it. Go on?`,
+  deleteLibrary: 'Delete the library',
+  deletesLibrary: (name: string, files: number, chats: number) =>
+    `This deletes the library ${name} (${files === 1 ? '1 file' : `${files} files`}) from the node. ` +
+    (chats ? `${chats === 1 ? '1 chat' : `${chats} chats`} here cannot go on without it. ` : '') +
+    'Your folder stays. Go on?',
   askLibrary: (name: string, files: number) => `${name} (${files})`,
   keepFolder: 'Keep or update a folder',
   filesDone: (done: number, all: number) => `${done} of ${all} files`,
@@ -102,6 +109,8 @@ export const hant: typeof en = {
   dropHere: '放開檔案或資料夾，就能針對它們提問',
   files: '檔案',
   detach: (name) => `移除 ${name}`,
+  allFiles: (count) => `顯示全部 ${count} 個檔案`,
+  fewerFiles: '收合檔案',
   pages: (count) => `${count} 頁`,
   uploading: (name) => `正在上傳 ${name}`,
   extracting: (name) => `正在擷取 ${name} 的文字`,
@@ -165,6 +174,9 @@ export const hant: typeof en = {
   isShared: '你的其他裝置可以閱讀它。',
   makePrivate: '設為私人',
   staysPrivate: (name) => `從現在起，其他裝置不會閱讀文件庫 ${name}，直到你移除它。要繼續嗎？`,
+  deleteLibrary: '刪除文件庫',
+  deletesLibrary: (name, files, chats) =>
+    `這會從節點刪除文件庫 ${name}（${files} 個檔案）。${chats ? `這裡有 ${chats} 個對話少了它就無法繼續。` : ''}你的資料夾會保留。要繼續嗎？`,
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新資料夾',
   filesDone: (done, all) => `${all} 個檔案中的 ${done} 個`,
@@ -181,6 +193,8 @@ export const hans: typeof en = {
   dropHere: '放开文件或文件夹，就能针对它们提问',
   files: '文件',
   detach: (name) => `移除 ${name}`,
+  allFiles: (count) => `显示全部 ${count} 个文件`,
+  fewerFiles: '收起文件',
   pages: (count) => `${count} 页`,
   uploading: (name) => `正在上传 ${name}`,
   extracting: (name) => `正在提取 ${name} 的文字`,
@@ -244,6 +258,9 @@ export const hans: typeof en = {
   isShared: '你的其他设备可以阅读它。',
   makePrivate: '设为私人',
   staysPrivate: (name) => `从现在起，其他设备不会阅读文档库 ${name}，直到你移除它。要继续吗？`,
+  deleteLibrary: '删除文档库',
+  deletesLibrary: (name, files, chats) =>
+    `这会从节点删除文档库 ${name}（${files} 个文件）。${chats ? `这里有 ${chats} 个对话缺少它就无法继续。` : ''}你的文件夹会保留。要继续吗？`,
   askLibrary: (name, files) => `${name}（${files}）`,
   keepFolder: '保存或更新文件夹',
   filesDone: (done, all) => `${all} 个文件中的 ${done} 个`,
