@@ -76,6 +76,7 @@ void write_batch_extras(JsonWriter& out, const BatchObject& batch) {
   out.member("lines_per_second", progress.lines_per_second).key("seconds_left");
   progress.seconds_left ? out.value(std::ceil(*progress.seconds_left)) : out.null();
   nullable.sentence("trouble", progress.trouble);
+  out.member("cut_off", progress.cut_off).member("unusable", progress.unusable);
   out.key("members").begin_array();
   for (const BatchMember& member : progress.members) { write_batch_member(out, member); }
   out.end_array().end_object();

@@ -44,6 +44,9 @@ struct BatchProgress {
   std::optional<double> seconds_left = {};
   Sentence trouble = {};
   std::vector<BatchMember> members = {};
+  // These count completed lines, once the batch has ended.
+  std::uint64_t cut_off = 0;
+  std::uint64_t unusable = 0;  ///< empty, none of the task's labels, or not JSON
 };
 
 struct BatchObject {

@@ -172,7 +172,7 @@ void begin_finalizing(Database& database, const std::string& id, BatchStatus end
 }
 
 void end_batch(Database& database, const std::string& id, const ResultFile& output,
-               const ResultFile& errors, std::int64_t now) {
+               const ResultFile& errors, const std::string& last_progress, std::int64_t now) {
   const std::optional<OpenBatch> batch = open_batch(database, id);
   if (!batch) {
     release_content(database, output.id);
@@ -185,8 +185,8 @@ void end_batch(Database& database, const std::string& id, const ResultFile& outp
   const std::string error_id = add_result_file(database, record, errors, "_error.jsonl", now);
   database.run(
       "UPDATE batches SET status = ending, ended_at = ?2, kept_until = ?2 + keep_seconds, "
-      "output_file_id = ?3, error_file_id = ?4, memory = '' WHERE id = ?1",
-      id, now, output_id, error_id);
+      "output_file_id = ?3, error_file_id = ?4, memory = '', last_progress = ?5 WHERE id = ?1",
+      id, now, output_id, error_id, last_progress);
   erase_emptied_batches(database, record.input_file_id);
 }
 

@@ -59,7 +59,7 @@ struct ResultFile {
 };
 /// Adds the two files, whose content is complete, and ends the batch.
 void end_batch(Database& database, const std::string& id, const ResultFile& output,
-               const ResultFile& errors, std::int64_t now);
+               const ResultFile& errors, const std::string& last_progress, std::int64_t now);
 
 // For sweep(). Each returns whether it has deleted something.
 bool expire_batches(Database& database, std::int64_t now);

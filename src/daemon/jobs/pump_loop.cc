@@ -314,6 +314,8 @@ openai::BatchProgress parse_last_progress(std::string_view json) {
   openai::JsonReader reader(json, {.values = kValuesMax});
   const openai::Field root = reader.root();
   openai::BatchProgress progress{root["lines_per_second"].if_number().value_or(0)};
+  progress.cut_off = root["cut_off"].whole_number(0, kCountMax).value_or(0);
+  progress.unusable = root["unusable"].whole_number(0, kCountMax).value_or(0);
   for (const openai::Field& member : root["members"].items(kValuesMax)) {
     const openai::Field reason = member["reason"];
     progress.members.push_back(

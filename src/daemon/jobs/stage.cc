@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "api/batches/batch_line.h"
+#include "api/json/json_writer.h"
 #include "api/json/sentence_json.h"
 #include "base/say.h"
 #include "batches/jobs/batch_work.h"
@@ -17,6 +18,7 @@
 #include "batches/jobs/store.h"
 #include "batches/jobs/stored_batches.h"
 #include "batches/sheet/reader.h"
+#include "batches/sheet/results.h"
 
 namespace murmur::daemon {
 namespace {
@@ -259,8 +261,11 @@ class Finalization final : public Stage {
       close_lines(database, batch->ending == jobs::BatchStatus::Cancelled);
       return false;
     }
-    is_ending_ = !write_results(database);
-    if (is_ending_) { jobs::end_batch(database, id_, next_.output, next_.errors, now); }
+    is_ending_ = !write_results(database, batch->record);
+    if (is_ending_) {
+      const std::string progress = with_flaws(batch->record.last_progress);
+      jobs::end_batch(database, id_, next_.output, next_.errors, progress, now);
+    }
     return is_ending_;
   }
 
@@ -269,7 +274,7 @@ class Finalization final : public Stage {
       done_ = next_;
     } else if (std::exchange(is_ending_, false) || fault->kind == jobs::Fault::Kind::Damaged) {
       // After a failed fsync(), what was written before may be lost.
-      done_.position = done_.output.bytes = done_.errors.bytes = 0;
+      done_.position = done_.output.bytes = done_.errors.bytes = done_.cut_off = done_.unusable = 0;
     }
   }
 
@@ -284,6 +289,8 @@ class Finalization final : public Stage {
     std::int64_t position = 0;  ///< of the next line to close or to write
     jobs::ResultFile output{jobs::new_id("file-")};
     jobs::ResultFile errors{jobs::new_id("file-")};
+    std::int64_t cut_off = 0;  ///< of the answers that are written
+    std::int64_t unusable = 0;
   };
 
   void close_lines(jobs::Database& database, bool is_cancelled) {
@@ -299,8 +306,26 @@ class Finalization final : public Stage {
     next_.position = lines.empty() ? 0 : lines.back().position + 1;
   }
 
+  /// Counts an answer that is no whole result. Only a task says which answers are unusable.
+  void count_flaw(const Result<sheet::Task>& task, std::string_view line) {
+    sheet::Answer answer = sheet::answer_of_result_line(line);
+    if (task) { answer = sheet::checked_answer(*task, std::move(answer)); }
+    if (answer.state == sheet::Answer::State::CutOff) { ++next_.cut_off; }
+    if (answer.state == sheet::Answer::State::Failed && task) { ++next_.unusable; }
+  }
+
+  /// Returns the JSON object `progress` with the counts of count_flaw().
+  [[nodiscard]] std::string with_flaws(std::string_view progress) const {
+    openai::JsonWriter out;
+    out.begin_object().member("cut_off", next_.cut_off).member("unusable", next_.unusable);
+    if (progress.size() > 2) { out.raw_members(progress.substr(1, progress.size() - 2)); }
+    return out.end_object().take();
+  }
+
   /// Returns false if no line was left.
-  bool write_results(jobs::Database& database) {
+  bool write_results(jobs::Database& database, const jobs::BatchRecord& batch) {
+    const Result<sheet::Task> task = sheet::parse_task(batch.task);
+    const bool has_texts = batch.endpoint != "/v1/embeddings";
     const auto lines = jobs::read_lines(database, id_, next_.position, kFinalizationStepBytes);
     std::string output;
     std::string errors;
@@ -311,6 +336,7 @@ class Finalization final : public Stage {
         break;
       }
       (line.result->is_success ? output : errors).append(line.result->text).append("\n");
+      if (line.result->is_success && has_texts) { count_flaw(task, line.result->text); }
       next_.position = line.position + 1;
     }
     append_results(database, next_.output, output);

@@ -97,8 +97,15 @@ test('a card says how far its batch is, and what went wrong', { skip }, async (t
     ],
     'stuck.txt': [/waiting.*disk of \/1 is full/, /^(?!.*(time left|Download))/],
     'new.jsonl': [/reading the file/],
-    'done.csv': [/errors \(110\).*The downloaded results have/, /^(?!.*(working|attic))/],
-    'enough.csv': [/cancelled.*12 of 200.*Download what is doneDelete/],
+    'done.csv': [
+      /done, with errors.*110 failed/,
+      /errors \(110\).*The downloaded results have/,
+      /^(?!.*(working|attic))/,
+    ],
+    'enough.csv': [
+      /cancelled.*12 of 200 lines188 not answered.*what is doneDelete/,
+      /^(?!.*errors)/,
+    ],
     'book.csv': [/failed.*CSV/],
   };
   for (const [name, patterns] of Object.entries(expected))
@@ -265,6 +272,42 @@ test('the node reads an old encoding as the preview shows it', { skip }, async (
   assert.match(results, /id;treść;result.*\n1;Łódź;ok;/);
 });
 
+test('reused settings keep the format and the encoding, for one batch', { skip }, async (t) => {
+  const home = await household(t, four);
+  const { page } = home;
+  const task = { prompt: 'Where?', format: 'csv', column: 'town', encoding: 'cp1250' };
+  await showBatches(home, [batch('a.txt', 'completed', [1, 0, 1], { task })]);
+  assert.equal(await page.locator('.batch .state').textContent(), 'done');
+  await page.getByText('Settings').click();
+  await button(page, 'Use them for a new batch').click();
+  const file = { 'b.txt': Buffer.from('id;town\n1;\xa3\xf3d\x9f\n', 'latin1') };
+  await choose(page, file, 'Choose a file');
+  await page.getByRole('cell', { name: 'Łódź', exact: true }).waitFor();
+  await page.getByRole('radio', { name: 'town', checked: true }).waitFor();
+  await button(page, 'Cancel').click();
+  await choose(page, file, 'Choose a file');
+  assert.equal(await page.getByLabel('Read as').inputValue(), 'lines');
+});
+
+test('a batch counts the answers that are cut off or match no label', { skip }, async (t) => {
+  const start = await restartable(t);
+  const node = await start({ answer: 'on and on '.repeat(50) });
+  const client = clientOf(node, key);
+  const file = new File(['early\nbroke\nbroke\nother\n'], 'moods.txt');
+  const { id } = await client.files.create({ file, purpose: 'user_data' });
+  const task = { prompt: 'Mood?', format: 'lines', labels: ['glad', 'calm'], max_tokens: 8 };
+  await client.batches.create({
+    input_file_id: id,
+    endpoint: '/v1/chat/completions',
+    murmur: { task },
+  });
+  const page = await open(t, { url: `${node.url}/#key=${key}` });
+  await show(page, 'batches');
+  await page.getByText('done, with errors', { exact: true }).waitFor();
+  const facts = await page.locator('.facts span').allTextContents();
+  assert.deepEqual(facts, ['4 of 4 lines', '1 cut off', '2 without one of your labels']);
+});
+
 test('the page cancels and deletes a batch that a program began', { skip }, async (t) => {
   const node = await (await restartable(t))({ hang: true });
   const client = clientOf(node, key);
@@ -286,6 +329,8 @@ test('the page cancels and deletes a batch that a program began', { skip }, asyn
   await page.keyboard.press('Enter');
   await button(card, 'Cancel the batch').press('Enter');
   await card.getByText('cancelled', { exact: true }).waitFor();
+  assert.equal(await card.locator('.facts').textContent(), '1 of 2 lines1 not answered');
+  assert.equal(await card.getByRole('progressbar').getAttribute('aria-valuenow'), '1');
   const focusedAtOnce = await button(card, 'Delete').evaluate(async (it) => {
     it.click();
     await Promise.resolve(); // Preact renders in a microtask, before any further key

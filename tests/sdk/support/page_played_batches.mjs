@@ -60,7 +60,7 @@ export const everyState = [
     errors: [{ line: 2, param: 'review', ...emptyCell }],
     members: [part('desk', 90, 'working'), part('attic', 0, 'away')],
   }),
-  batch('enough.csv', 'cancelled', [12, 0, 200]),
+  batch('enough.csv', 'cancelled', [12, 188, 200]),
   batch('book.csv', 'failed', [0, 0, 0], {
     errors: [{ line: 1, param: null, ...said('message', coded('sheet_workbook')) }],
   }),

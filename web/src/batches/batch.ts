@@ -59,6 +59,9 @@ export interface Batch {
     seconds_left: number | null;
     trouble: string | null;
     trouble_coded?: Coded | null;
+    /** These count completed lines, once the batch has ended. */
+    cut_off?: number;
+    unusable?: number;
     members: Member[];
   };
 }
@@ -71,8 +74,18 @@ export const waits = ({ status, murmur }: Batch) => status === 'in_progress' && 
 export const canBeCancelled = ({ status }: Batch) =>
   status === 'validating' || status === 'in_progress';
 
+/** Returns whether the node counts the lines that it never ran as failed. */
+const wasStopped = ({ status }: Batch) => ['cancelling', 'cancelled', 'expired'].includes(status);
+
+/** Returns how many lines are known to have failed by themselves. */
+export const linesFailed = (batch: Batch) =>
+  wasStopped(batch) ? (batch.errors?.data.length ?? 0) : batch.request_counts.failed;
+
 /** Returns how many lines have an answer or an error. */
-export const linesEnded = ({ request_counts: { completed, failed } }: Batch) => completed + failed;
+export const linesEnded = (batch: Batch) => batch.request_counts.completed + linesFailed(batch);
+
+export const isFlawed = ({ status, request_counts, murmur }: Batch) =>
+  status === 'completed' && Boolean(request_counts.failed || murmur.cut_off || murmur.unusable);
 
 const formatOf = ({ murmur }: Batch): Format => murmur.task?.format ?? 'jsonl';
 

@@ -5,21 +5,25 @@ import { nameOf } from '../devices/cluster.ts';
 import { Bar } from '../devices/skills.tsx';
 import { counted, percent, words } from '../language.ts';
 import { Alert, Why } from '../saying.tsx';
-import { type BadLine, type Batch, canBeCancelled, hasEnded, linesEnded, waits } from './batch.ts';
+import {
+  type BadLine,
+  type Batch,
+  canBeCancelled,
+  hasEnded,
+  isFlawed,
+  linesEnded,
+  linesFailed,
+  waits,
+} from './batch.ts';
 import { cancel, listFailure, remove, wantsFocus } from './batches.ts';
 import { reuse } from './draft.ts';
 import { Download, FirstResults } from './results.tsx';
-import { amountOf, paceOf, partOf, startOf, statusOf, titleOf } from './texts.ts';
+import { amountOf, flawsOf, paceOf, partOf, startOf, statusOf, titleOf } from './texts.ts';
 
 function Progress({ batch }: { batch: Batch }) {
-  const w = words.value;
-  const { total, failed } = batch.request_counts;
+  const { total } = batch.request_counts;
   if (total === 0) return null;
-  const facts = [
-    amountOf(batch),
-    ...(failed > 0 ? [w.linesFailed(counted(failed))] : []),
-    ...(listFailure.value ? [] : paceOf(batch)),
-  ];
+  const facts = [amountOf(batch), ...flawsOf(batch), ...(listFailure.value ? [] : paceOf(batch))];
   return (
     <div class="extent">
       <div
@@ -79,7 +83,7 @@ const failureIn = ({ message, code, message_coded }: BadLine) => ({
 function BadLines({ batch }: { batch: Batch }) {
   const w = words.value;
   const errors = batch.errors?.data ?? [];
-  const { failed } = batch.request_counts;
+  const failed = linesFailed(batch);
   const list = errors.length > 0 && (
     <ul class="bad-lines" tabIndex={0} aria-label={w.badLines}>
       {errors.map((error, index) => (
@@ -109,6 +113,8 @@ function Settings({ batch }: { batch: Batch }) {
   const rows = [
     [w.prompt, task?.prompt],
     [w.systemPrompt, task?.system],
+    [w.readAs, task && w.fileKinds[task.format]],
+    [w.encoding, task?.encoding],
     [w.column, task?.column],
     [w.labels, task?.labels?.join('\n')],
     [w.schema, task?.schema && JSON.stringify(task.schema)],
@@ -207,7 +213,8 @@ export function BatchCard({ batch }: { batch: Batch }) {
   }, [takesFocus]);
   const givesWay = trouble_coded?.id === 'batch_gives_way';
   const isStopped = hasEnded(batch) || waits(batch);
-  const look = batch.status === 'completed' ? '' : isStopped ? 'stopped' : 'busy';
+  const look =
+    batch.status === 'completed' && !isFlawed(batch) ? '' : isStopped ? 'stopped' : 'busy';
   return (
     <li class={`card batch ${look}`} aria-label={titleOf(batch)}>
       <header>

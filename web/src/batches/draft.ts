@@ -17,6 +17,7 @@ import {
 /** The largest file that a node takes for a batch. */
 const bytesMax = 200 * 2 ** 20;
 const kept = 'murmur.batch';
+const usualEncoding = 'windows-1252';
 
 interface Draft extends Settings {
   /** Undefined: the user has not chosen to paste. */
@@ -53,14 +54,14 @@ interface Chosen {
 export const chosen = signal<Chosen | undefined>(undefined);
 /** Says why the file that was given last was not taken. */
 export const trouble = signal<(() => string) | undefined>(undefined);
-/** Whether the form shows its settings although it has no texts yet. */
+/** Whether the form has an earlier batch's settings. It shows them even without texts. */
 export const isOpen = signal(false);
 /** Rises whenever the form is to come into view and take the focus. */
 export const calls = signal(0);
 
 /** The user's own choices about the present texts. Undefined: the page guesses. */
 export const chosenKind = signal<Kind | undefined>(undefined);
-export const chosenEncoding = signal('windows-1252');
+export const chosenEncoding = signal(usualEncoding);
 export const chosenColumn = signal<string | undefined>(undefined);
 
 export const hasTexts = computed(() => !!chosen.value || draft.value.pasted !== undefined);
@@ -92,15 +93,21 @@ export const column = computed(() => {
 export const fileToSend = () =>
   chosen.value?.file ?? new File([draft.value.pasted ?? ''], words.value.pastedName);
 
-/** Forgets the texts, and keeps the settings for the next batch. */
-export function clearTexts() {
-  chosen.value = chosenKind.value = trouble.value = undefined;
-  isOpen.value = false;
+/** Forgets the texts. Their kind stays only among reused settings. */
+function dropTexts() {
+  chosen.value = trouble.value = undefined;
+  if (!isOpen.value) chosenKind.value = undefined;
   edit({ pasted: undefined });
 }
 
+/** Closes the form, and keeps the settings for the next batch. */
+export function clearTexts() {
+  isOpen.value = false;
+  dropTexts();
+}
+
 export function beginPasting() {
-  clearTexts();
+  dropTexts();
   edit({ pasted: '' });
   ++calls.value;
 }
@@ -126,7 +133,7 @@ export async function choose(files: File[]) {
   if (typeof found === 'function') {
     trouble.value = found;
   } else {
-    clearTexts();
+    dropTexts();
     const isLegacy = !encodingOf(found).startsWith('utf');
     chosen.value = { file: file!, head: found, isLegacy };
   }
@@ -145,6 +152,12 @@ export function chooseTransferred(data: DataTransfer) {
 export function reuse(task: Task, models: ModelChoice) {
   edit(settingsOf(task, models));
   chosenColumn.value = task.format === 'lines' ? undefined : (task.column ?? '');
+  chosenKind.value = task.format;
+  try {
+    chosenEncoding.value = new TextDecoder(task.encoding ?? usualEncoding).encoding;
+  } catch {
+    chosenEncoding.value = usualEncoding; // a program gave a name that only the node knows
+  }
   isOpen.value = true;
   ++calls.value;
 }

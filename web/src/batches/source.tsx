@@ -87,7 +87,7 @@ const EncodingChoice = () => (
       value={chosenEncoding.value}
       onChange={(event) => (chosenEncoding.value = event.currentTarget.value)}
     >
-      {encodings.map((name) => (
+      {[...new Set([...encodings, chosenEncoding.value])].map((name) => (
         <option key={name}>{name}</option>
       ))}
     </select>

@@ -2,12 +2,21 @@
 import { timeLeft } from '../documents/texts.ts';
 import { counted, language, words } from '../language.ts';
 import { say } from '../saying.tsx';
-import { type Batch, hasEnded, linesEnded, type Member, waits } from './batch.ts';
+import {
+  type Batch,
+  hasEnded,
+  isFlawed,
+  linesEnded,
+  linesFailed,
+  type Member,
+  waits,
+} from './batch.ts';
 
 export const titleOf = ({ id, murmur }: Batch) => murmur.filename || id;
 
 export const statusOf = (batch: Batch) =>
-  words.value.batchStates[waits(batch) ? 'waiting' : batch.status] ?? batch.status;
+  words.value.batchStates[waits(batch) ? 'waiting' : isFlawed(batch) ? 'flawed' : batch.status] ??
+  batch.status;
 
 export const startOf = ({ created_at }: Batch) =>
   new Intl.DateTimeFormat(language.value, { dateStyle: 'medium', timeStyle: 'short' }).format(
@@ -16,6 +25,24 @@ export const startOf = ({ created_at }: Batch) =>
 
 export const amountOf = (batch: Batch) =>
   words.value.linesDone(counted(linesEnded(batch)), counted(batch.request_counts.total));
+
+/** Returns the counts of the lines without a whole result, by cause. */
+export function flawsOf(batch: Batch): string[] {
+  const w = words.value;
+  const { cut_off = 0, unusable = 0, task } = batch.murmur;
+  const misfits = task?.labels?.length
+    ? w.linesNoLabel
+    : task?.schema
+      ? w.linesNoJson
+      : w.linesEmpty;
+  const counts = [
+    [w.linesFailed, linesFailed(batch)],
+    [w.linesCutOff, cut_off],
+    [misfits, unusable],
+    [w.linesUnanswered, hasEnded(batch) ? batch.request_counts.total - linesEnded(batch) : 0],
+  ] as const;
+  return counts.filter(([, count]) => count > 0).map(([text, count]) => text(counted(count)));
+}
 
 function longTimeLeft(seconds: number): string {
   if (seconds < 90 * 60) return timeLeft(seconds);

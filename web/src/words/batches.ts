@@ -13,6 +13,7 @@ export const en = {
     waiting: 'waiting',
     finalizing: 'finishing',
     completed: 'done',
+    flawed: 'done, with errors',
     failed: 'failed',
     expired: 'out of time',
     cancelling: 'being cancelled',
@@ -22,6 +23,11 @@ export const en = {
 
   linesDone: (done: string, all: string) => `${done} of ${lines(all)}`,
   linesFailed: (count: string) => `${count} failed`,
+  linesUnanswered: (count: string) => `${count} not answered`,
+  linesCutOff: (count: string) => `${count} cut off`,
+  linesNoLabel: (count: string) => `${count} without one of your labels`,
+  linesNoJson: (count: string) => `${count} without valid JSON`,
+  linesEmpty: (count: string) => `${count} with an empty answer`,
   timeUnknown: 'time left not known yet',
   hoursLeft: (hours: number, minutes: number) =>
     `about ${hours} h ${minutes ? `${minutes} min ` : ''}left`,
@@ -45,6 +51,7 @@ export const en = {
   noFirstResults: 'None of the first lines is done.',
   batchSettings: 'Settings',
   prompt: 'Prompt',
+  encoding: 'Encoding',
   column: 'Column',
   useAgain: 'Use them for a new batch',
 
@@ -73,6 +80,7 @@ export const hant: typeof en = {
     waiting: '等待中',
     finalizing: '即將完成',
     completed: '已完成',
+    flawed: '已完成，但有錯誤',
     failed: '失敗',
     expired: '已逾時',
     cancelling: '正在取消',
@@ -82,6 +90,11 @@ export const hant: typeof en = {
 
   linesDone: (done, all) => `已處理 ${done} 筆，共 ${all} 筆`,
   linesFailed: (count) => `${count} 筆失敗`,
+  linesUnanswered: (count) => `${count} 筆未回答`,
+  linesCutOff: (count) => `${count} 筆被截斷`,
+  linesNoLabel: (count) => `${count} 筆不符合任何標籤`,
+  linesNoJson: (count) => `${count} 筆不是有效的 JSON`,
+  linesEmpty: (count) => `${count} 筆的回答是空的`,
   timeUnknown: '還不知道需要多久',
   hoursLeft: (hours, minutes) => `大約還要 ${hours} 小時${minutes ? ` ${minutes} 分鐘` : ''}`,
   perMinute: (count) => `每分鐘 ${count} 筆`,
@@ -104,6 +117,7 @@ export const hant: typeof en = {
   noFirstResults: '開頭幾筆都還沒完成。',
   batchSettings: '設定',
   prompt: '指示',
+  encoding: '編碼',
   column: '欄位',
   useAgain: '用於新批次',
 
@@ -131,6 +145,7 @@ export const hans: typeof en = {
     waiting: '等待中',
     finalizing: '即将完成',
     completed: '已完成',
+    flawed: '已完成，但有错误',
     failed: '失败',
     expired: '已超时',
     cancelling: '正在取消',
@@ -140,6 +155,11 @@ export const hans: typeof en = {
 
   linesDone: (done, all) => `已处理 ${done} 条，共 ${all} 条`,
   linesFailed: (count) => `${count} 条失败`,
+  linesUnanswered: (count) => `${count} 条未回答`,
+  linesCutOff: (count) => `${count} 条被截断`,
+  linesNoLabel: (count) => `${count} 条不符合任何标签`,
+  linesNoJson: (count) => `${count} 条不是有效的 JSON`,
+  linesEmpty: (count) => `${count} 条的回答是空的`,
   timeUnknown: '还不知道需要多久',
   hoursLeft: (hours, minutes) => `大约还要 ${hours} 小时${minutes ? ` ${minutes} 分钟` : ''}`,
   perMinute: (count) => `每分钟 ${count} 条`,
@@ -162,6 +182,7 @@ export const hans: typeof en = {
   noFirstResults: '开头几条都还没完成。',
   batchSettings: '设置',
   prompt: '指示',
+  encoding: '编码',
   column: '列',
   useAgain: '用于新批次',
 
