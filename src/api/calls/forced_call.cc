@@ -15,7 +15,13 @@ namespace {
 /// Returns the schema of a tool's parameters, adapted to its new `place` in another schema:
 /// references count from the root.
 std::string parameters_at(const std::string& place, const Field& parameters) {
-  if (!parameters.exists()) { return R"({"type":"object","properties":{}})"; }
+  // Programs write a tool without arguments as an object without properties.
+  const bool lists_none = parameters.child("properties").json() == "{}" &&
+                          !parameters.child("additionalProperties").exists() &&
+                          parameters.child("required").size() == 0;
+  if (!parameters.exists() || lists_none) {
+    return R"({"type":"object","properties":{},"additionalProperties":false})";
+  }
   constexpr std::string_view kReference = R"("$ref":"#)";
   std::string schema = parameters.json();
   for (std::size_t at = 0; (at = schema.find(kReference, at)) != schema.npos;) {

@@ -60,6 +60,18 @@ TEST(ForcedCall, KeepsTheReferencesOfParametersIntact) {
             "#/anyOf/0/properties/arguments/$defs/N");
 }
 
+TEST(ForcedCall, AToolWithoutPropertiesTakesNoArgumentsUnlessItSaysSo) {
+  const auto takes_more = [](const std::string& parameters) {
+    const auto forced = ForcedCall::demanded_by(
+        R"({"tool_choice":"required","tools":[{"function":{"name":"stop","parameters":)" +
+        parameters + "}}]}");
+    return forced.value().request().find(R"("additionalProperties":false)") == std::string::npos;
+  };
+  EXPECT_FALSE(takes_more(R"({"type":"object","properties":{}})"));
+  EXPECT_TRUE(takes_more(R"({"properties":{},"additionalProperties":true})"));
+  EXPECT_TRUE(takes_more(R"({"type":"object"})"));
+}
+
 TEST(ForcedCall, AllowsTheModelNoOtherForm) {
   const auto forced = ForcedCall::demanded_by(
       request(R"("required")", R"(,"response_format":{"type":"text"},"grammar":"x","seed":1.0)"));
