@@ -29,7 +29,7 @@ std::string with_cached_tokens(const std::string& chunk, std::size_t tokens) {
 std::string Answer::typed(const Call& call) const {
   const auto tool = std::ranges::find(rules_.tools, call.name, name_of);
   if (tool == rules_.tools.end()) { return call.arguments; }
-  return with_schema_types(call.arguments, tool->child("function").child("parameters").json());
+  return with_schema_types(call.arguments, parameters_of(*tool).json());
 }
 
 std::string Answer::all_calls() const {

@@ -28,23 +28,31 @@ std::string text_in(const Field& message) {
   return text;
 }
 
-bool is_in(const std::string& folded_text, const Field& value) {
-  return folded_text.find(folded(value.if_text().value_or(value.json()))) != std::string::npos;
+bool is_in(const std::string& folded_text, std::string_view part) {
+  return folded_text.find(folded(part)) != std::string::npos;
 }
 
-/// Returns the texts among a call's arguments. Returns none if the message itself has the first, so
-/// that no other thing can have taken its place.
-std::string doubtful_target(const Call& call, std::string_view message) {
-  JsonReader reader(call.arguments, kCallLimits);
-  std::string texts;
-  for (const std::string_view name : reader.root().keys()) {
-    const Field value = reader.root()[name];
-    if (!value.is_text()) { continue; }
-    if (texts.empty() && is_in(folded(message), value)) { return ""; }
-    texts.append(texts.empty() ? "" : ", ").append(value.if_text().value_or(""));
+/// Holds what a call says about the thing on which it acts.
+struct Target {
+  Target(const Call& call, const Field& tool) {
+    JsonReader arguments(call.arguments, kCallLimits);
+    const Field properties = parameters_of(tool).child("properties");
+    for (const std::string_view name : properties.keys()) {
+      const Field property = properties.child(name);
+      const std::string_view text = arguments.root().child(name).if_text().value_or("");
+      if (!text.empty()) {
+        all.append(texts.empty() ? "" : ", ").append(text);
+        texts.emplace_back(text);
+      }
+      may_be_named = may_be_named || (property.child("type").if_text() == "string" &&
+                                      !property.child("enum").exists());
+    }
   }
-  return texts;
-}
+
+  std::vector<std::string> texts;  ///< in the schema's order, which begins with what matters most
+  std::string all;
+  bool may_be_named = false;
+};
 
 }  // namespace
 
@@ -52,8 +60,10 @@ Decision::Decision(const Field& request) : tools_(allowed_tools(request)) {
   bool has_asked = false;
   for (const Field& message : request.child("messages").entries()) {
     const std::string text = text_in(message);
+    const auto role = message.child("role").if_text();
     conversation_ += folded(text) + '\n';
-    if (message.child("role").if_text() == "user") {
+    if (role != "user" && role != "assistant") { programs_texts_ += folded(text) + '\n'; }
+    if (role == "user") {
       previous_ = std::exchange(message_, text);
       follows_question_ = has_asked;
       earlier_.clear();
@@ -82,8 +92,9 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   const std::optional<Intent> intent = questions.intent_of(message_);
   if (!intent) { return std::nullopt; }
   intent_ = *intent;
+  const bool wants_a_call = intent_ == Intent::Command || intent_ == Intent::Unclear;
+  if (wants_a_call && changers_.empty()) { intent_ = Intent::Question; }
   if (intent_ == Intent::Remark && follows_question_) { intent_ = Intent::Unclear; }  // "the blue"
-  if (intent_ == Intent::Command && changers_.empty()) { intent_ = Intent::Question; }
   if (intent_ == Intent::Command) {
     if (std::ranges::none_of(earlier_, [this](const Call& it) { return changes(it); })) {
       return acting();
@@ -100,11 +111,12 @@ bool Decision::changes(const Call& call) const {
 /// Returns whether the model had to make up a required value, such as an id.
 bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   JsonReader arguments(call.arguments, kCallLimits);
-  const Field schema = tool.child("function").child("parameters");
+  const Field schema = parameters_of(tool);
   return std::ranges::any_of(schema.child("required").entries(), [&](const Field& required) {
     const std::string_view name = required.if_text().value_or("");
     const Field value = arguments.root().child(name);
-    return (value.is_text() || value.if_number()) && !is_in(conversation_, value) &&
+    return (value.is_text() || value.if_number()) &&
+           !is_in(conversation_, value.if_text().value_or(value.json())) &&
            !schema.child("properties").child(name).child("enum").exists();
   });
 }
@@ -114,11 +126,17 @@ Choice Decision::acting() const {
   return {Choice::Kind::Calls, changers_, "(Use as few arguments as possible.)"};
 }
 
+/// A program may apply a call that names nothing to whatever it has, or to all of it.
+Choice Decision::naming() const {
+  return {Choice::Kind::Calls, changers_,
+          "(Name the thing that I mean in the call, if I have named one.)"};
+}
+
 /// Without its note, a small model says that it has done what it was asked to.
 Choice Decision::only_words() const {
   return {.kind = Choice::Kind::Words,
           .note = intent_ == Intent::Command
-                      ? "(No tool has done this. Tell me briefly that you could not do it.)"
+                      ? "(Do not call a tool. Say in one sentence that you could not do this.)"
                       : "(Answer in words, without a tool.)"};
 }
 
@@ -135,7 +153,15 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
     return ask(std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " +
                message_);  // "now off"
   };
-  const auto fits = holds([&](const std::string& it) { return questions.fits(tool, it); });
+  const Target target(call, tool);
+  const bool is_order = intent_ == Intent::Command && changes(call);
+  // A tool's few words do not cover each thing that its program lists, so for those things the
+  // question of fit would mostly reject right calls.
+  const auto is_listed = [&](const std::string& it) { return is_in(programs_texts_, it); };
+  const bool is_trusted = is_order && std::ranges::any_of(target.texts, is_listed);
+  const auto fits = is_trusted ? true : holds([&](const std::string& it) {
+    return questions.fits(tool, it, !is_order);
+  });
   if (!fits) { return std::nullopt; }
   if (!*fits) {
     Choice others = acting();
@@ -143,10 +169,11 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
     std::erase(others.tools, call.name);
     return tried == acting() && !others.tools.empty() ? others : only_words();
   }
-  const std::string target = doubtful_target(call, message_);
-  if (intent_ != Intent::Command || !changes(call) || target.empty()) { return tried; }
+  if (!is_order) { return tried; }
+  if (target.texts.empty()) { return target.may_be_named ? naming() : tried; }
+  if (is_in(folded(message_), target.texts.front())) { return tried; }
   const auto is_meant =
-      holds([&](const std::string& it) { return questions.is_meant(target, it); });
+      holds([&](const std::string& it) { return questions.is_meant(target.all, it); });
   if (!is_meant) { return std::nullopt; }
   return *is_meant ? tried : only_words();
 }
@@ -163,9 +190,8 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
       return Choice{Choice::Kind::Calls, readers_};
     }
     if (acts && intent_ != Intent::Command) { return only_words(); }
-    if (acts && tried.kind == Choice::Kind::Calls && may_look() && lacks_a_fact(call, *tool)) {
-      return Choice();
-    }
+    const bool is_forced = tried.kind == Choice::Kind::Calls && tried != naming();
+    if (acts && is_forced && may_look() && lacks_a_fact(call, *tool)) { return Choice(); }
     // A call that only reads is checked if it is the first and does not prepare a command.
     const bool prepares = intent_ == Intent::Command && tried.kind == Choice::Kind::Own;
     if (!acts && (prepares || !earlier_.empty() || &call != calls.data())) { continue; }

@@ -47,6 +47,7 @@ class Decision {
   [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
   [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
   [[nodiscard]] Choice acting() const;
+  [[nodiscard]] Choice naming() const;
   [[nodiscard]] Choice only_words() const;
   [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,
                                               const Field& tool, Questions& questions) const;
@@ -55,6 +56,7 @@ class Decision {
   std::string previous_;           // the user's message before the last
   std::string message_;            // the user's last
   std::string conversation_;       // all texts, in lower case
+  std::string programs_texts_;     // likewise, the instructions and the tools' results
   bool follows_question_ = false;  // of the model's
   std::vector<Call> earlier_;      // since that message
   Intent intent_ = Intent::Unclear;

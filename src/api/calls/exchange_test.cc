@@ -49,7 +49,7 @@ struct Played {
          std::map<std::string, std::string> opinions = {}) {
     opinions.emplace("unlock: ", "changes");
     opinions.emplace("look: ", "reads");
-    opinions.emplace("User: ", "yes");
+    opinions.emplace("Tool: ", "yes");
     KnownTools known;
     Exchange exchange(request, means, known);
     using Kind = Exchange::Step::Kind;
@@ -238,13 +238,39 @@ TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
 }
 
+TEST(Decision, AThingThatTheProgramListsVouchesForItsTool) {
+  const auto got = [](const std::string& listed) {
+    return Played(chat("Open the front door", "", turn_with(kLook, listed)), kHelped,
+                  {{.calls = {kUnlock}}, {"I cannot."}, {"I cannot."}},
+                  {{"Open", "request"}, {"Tool: ", "no"}})
+        .got;
+  };
+  EXPECT_EQ(got("Doors: Front Door"), kUnlocked);
+  EXPECT_EQ(got("Doors: none"), "I cannot.");
+}
+
+TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
+  const std::string request = R"({"messages":[{"role":"user","content":"Pause the film"}],"tools":[
+      {"function":{"name":"pause","parameters":{"properties":{"player":{"type":"string"}}}}}]})";
+  const auto played = [&](const std::string& arguments) {
+    return Played(
+        request, kHelped,
+        {{.calls = {{"c", "pause", "{}"}}}, {.calls = {{"c", "pause", arguments}}}, {"No."}},
+        {{"Pause", "request"}, {"pause: ", "changes"}, {"User: Pause the film\nTa", "other"}});
+  };
+  EXPECT_EQ(played(R"({"player":"film"})").got, R"(pause{"player":"film"})");
+  EXPECT_EQ(played(R"({"player":"radio"})").got, "No.");
+  EXPECT_EQ(played("{}").got, "pause{}");
+}
+
 TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
   const auto played = [](const Attempt& first, const char* about_looking) {
     return Played(chat("Show the front door"), kHelped, {first, {.calls = {kLook}}, {"I cannot."}},
                   {{"Show", "request"},
                    {"User: ", "same"},
-                   {"User: Show the front door\nTool: unlock", "no"},
-                   {"User: Show the front door\nTool: look", about_looking}});
+                   {"Tool: ", ""},
+                   {"Tool: unlock", "no"},
+                   {"Tool: look", about_looking}});
   };
   for (const Attempt& first : {Attempt{"I open it.", {kUnlock}}, Attempt{}}) {
     EXPECT_EQ(played(first, "yes").choice_of(1) + played(first, "yes").got,
@@ -255,7 +281,7 @@ TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
 
 TEST(Decision, AForcedCallWhoseReviewFailsIsLeftToTheModel) {
   const Played played(chat("Open the front door"), kHelped, {{.calls = {kUnlock}}, {"Sure?"}},
-                      {{"Open", "request"}, {"User: ", "perhaps"}});
+                      {{"Open", "request"}, {"Tool: ", "perhaps"}});
   EXPECT_EQ(played.choice_of(1) + played.got, "auto[]Sure?");
 }
 

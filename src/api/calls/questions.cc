@@ -63,34 +63,42 @@ constexpr auto kTools = std::to_array<Example>({
 });
 
 constexpr std::string_view kAboutFit =
-    "Can the tool do what the user asks for, or a part of it? Reply with yes or no.";
+    "Is the tool made for what the user asks for? It may be used several times. Reply with yes or "
+    "no.";
 constexpr auto kFits = std::to_array<Example>({
-    {"User: How far is the moon?\n"
-     "Tool: city_distance: Returns the distance between two cities.",
+    {"Tool: city_distance: Returns the distance between two cities.\n"
+     "User: How far is the moon?",
      "no"},
-    {"User: Find me a cheap hotel in Rome.\n"
-     "Tool: search_hotels: Searches for hotels.",
+    {"Tool: search_hotels: Searches for hotels.\n"
+     "User: Find me a cheap hotel in Rome.",
      "yes"},
-    {"User: What is the volume of a cube of side 3?\n"
-     "Tool: square_area: Calculates the area of a square.",
+    {"Tool: square_area: Calculates the area of a square.\n"
+     "User: What is the volume of a cube of side 3?",
      "no"},
-    {"User: Starte den Drucker neu und lösche den Auftrag.\n"
-     "Tool: restart: Restarts a machine.",
+    {"Tool: restart: Restarts a machine.\n"
+     "User: Starte den Drucker neu und lösche den Auftrag.",
      "yes"},
-    {"User: Who won the cup in 2010, and in 2014?\n"
-     "Tool: results: Returns the results of a tournament.",
+    {"Tool: results: Returns the results of a tournament.\n"
+     "User: Who won the cup in 2010, and in 2014?",
      "yes"},
-    {"User: Book me a taxi.\n"
-     "Tool: add_note: Adds a note.",
+    {"Tool: add_note: Adds a note.\n"
+     "User: Book me a taxi.",
      "no"},
-    {"User: Läuft der Drucker noch?\n"
-     "Tool: status: Returns the current state of machines.",
+    {"Tool: status: Returns the current state of machines.\n"
+     "User: Läuft der Drucker noch?",
      "yes"},
-    {"User: Who wrote Faust?\n"
-     "Tool: book_price: Returns the price of a book.",
+    {"Tool: book_price: Returns the price of a book.\n"
+     "User: Who wrote Faust?",
      "no"},
-    {"User: Solve 2x + 3 = 9, to two decimals.\n"
-     "Tool: solve: Solves a linear equation.",
+    {"Tool: solve: Solves a linear equation.\n"
+     "User: Solve 2x + 3 = 9, to two decimals.",
+     "yes"},
+    {"Tool: span: Calculates the load of a bridge.\n"
+     "User: Who built this bridge?",
+     "no"},
+    {"Tool: rod_mass: Calculates the mass of a rod.\n"
+     "User: Find the weight of two iron rods, one of 2 m and one of 5 m. Then do the same for "
+     "copper.",
      "yes"},
 });
 
@@ -205,12 +213,14 @@ std::optional<Effect> Questions::effect_of(const Field& tool) {
   return known_[hash.value()] = effect;
 }
 
-std::optional<bool> Questions::fits(const Field& tool, std::string_view message) {
-  constexpr double kPossible =
-      0.125;  // models doubt the right tool far more than they trust another
-  const std::string text = "User: " + std::string(message) + "\nTool: " + description_of(tool);
+std::optional<bool> Questions::fits(const Field& tool, std::string_view message, bool only_reads) {
+  // Models doubt the right tool far more than they trust another. They doubt it most if it is so
+  // general that it needs no argument, and a needless look is better than a made-up answer.
+  const bool is_a_look = only_reads && parameters_of(tool).child("required").size() == 0;
+  const double least = is_a_look ? 0.005 : 0.15;
+  const std::string text = "Tool: " + description_of(tool) + "\nUser: " + std::string(message);
   const auto* const odds = odds_for(question_with(kAboutFit, kFits, text, R"(["yes","no"])"));
-  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= least);
 }
 
 std::optional<bool> Questions::is_meant(std::string_view target, std::string_view message) {

@@ -41,7 +41,8 @@ class Questions {
 
   [[nodiscard]] std::optional<Intent> intent_of(std::string_view message);
   [[nodiscard]] std::optional<Effect> effect_of(const Field& tool);
-  [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message);
+  [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message,
+                                         bool only_reads);
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
 

@@ -100,6 +100,8 @@ std::string_view name_of(const Field& tool) {
   return tool.child("function").child("name").if_text().value_or("");
 }
 
+Field parameters_of(const Field& tool) { return tool.child("function").child("parameters"); }
+
 bool offers_tools(const Field& request) {
   const Field choice = request.child("tool_choice");
   const std::string kind = (choice.is_object() ? choice.child("type") : choice).json();

@@ -31,6 +31,7 @@ struct Call {
                                      const MemberEdit& delta, MemberEdit of_choice = {});
 
 [[nodiscard]] std::string_view name_of(const Field& tool);
+[[nodiscard]] Field parameters_of(const Field& tool);
 /// Returns whether the model decides about calls, so that it must see the tools.
 [[nodiscard]] bool offers_tools(const Field& request);
 /// Returns the tools that `tool_choice` lets the model call: none, the named one, those of
