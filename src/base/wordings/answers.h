@@ -184,6 +184,8 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"operation_slow", "this takes longer than usual, and may still complete"},
     {"run_not_found", "this node does not remember that answer; it keeps only its latest ones, "
                       "until it stops"},
+    {"answer_not_found", "this node no longer has the rest of the answer; it holds an answer for "
+                         "an hour, and only until it stops"},
 
     // The engine
     {"engine_not_running", "the engine is not running"},

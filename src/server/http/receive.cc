@@ -143,6 +143,7 @@ Request to_request(const Head& head) {
                      .context = head[prompt::kContextHeader],
                      .protocol = head[wire::kProtocolHeader]};
   request.chat = head["Murmur-Chat"];
+  request.hold = head["Murmur-Hold"];
   request.is_unsent = head.count("Murmur-Unsent") > 0;
   request.forwarded_for = head["X-Forwarded-For"];
   request.user_agent = head[bhttp::field::user_agent];

@@ -52,6 +52,8 @@ class RouteFamily {
   [[nodiscard]] virtual bool takes(const Request& request) const = 0;
   /// Returns whether the connection can continue.
   [[nodiscard]] virtual asio::awaitable<bool> answer(Request request, Connection& connection) = 0;
+  /// Forgets what it has in memory of the texts that a client has deleted.
+  virtual void erase(const EraseOrder& /*order*/) {}
 };
 
 /// The body of a request that is too large for memory, as it arrives. If the request is answered

@@ -54,6 +54,7 @@ struct Request {
   /// Idempotency-Key. Empty without that header.
   std::string work_id = {};
   std::string chat = {};  ///< Murmur-Chat: the id by which the client may delete its chat
+  std::string hold = {};  ///< Murmur-Hold: the id by which the client may fetch its answer again
   bool is_unsent = false;  ///< has Murmur-Unsent: it reads ahead what its user has not sent yet
   std::string forwarded_for = {};
   prompt::Custody custody = {};  ///< see custody_of()

@@ -320,7 +320,10 @@ Response Session::tell(Endpoint endpoint, const Request& request) const {
 }
 
 asio::awaitable<bool> Session::respond(Response response, Framing framing) {
-  if (response.erases) { response = co_await with_erasure(std::move(response), *context_->device); }
+  if (response.erases) {
+    for (RouteFamily* const family : context_->families) { family->erase(*response.erases); }
+    response = co_await with_erasure(std::move(response), *context_->device);
+  }
   note_failure(response);
   stamp(framing);
   if (has_unread_body()) { framing.keep_alive = false; }

@@ -225,7 +225,9 @@ class OpenAnswer final : public PendingAnswer {
     request.client = order.client;
     request.owner = order.owner;
     request.custody = order.custody.value_or(custody_of(request));
-    request.custody.sources.add(prompt::source_of(is_line_ ? prompt::kOfBatches : order.id));
+    if (order.is_erased_by_id) {
+      request.custody.sources.add(prompt::source_of(is_line_ ? prompt::kOfBatches : order.id));
+    }
     ChatPlace place{.service = &tap_,
                     .out = outbox_,
                     .limits = place_.limits,

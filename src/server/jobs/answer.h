@@ -38,6 +38,9 @@ struct AnswerOrder {
   std::string path;        ///< of chat completions, or one that has a relay_format()
   std::string body;
   std::string id;  ///< follows "chatcmpl-" or "resp_" in the answer's id
+  /// Whether a client can erase it from the prompt caches by that id. A chat whose turns each had
+  /// such an id would fill the filter of its sources, and then match every deletion.
+  bool is_erased_by_id = true;
   /// Empty: it is interactive work. A request for the local model ignores the members.
   std::optional<moa::Background> background = {};
   ClientId client = {};

@@ -1,5 +1,6 @@
 #include "server/kept/kept_routes.h"
 
+#include "server/kept/held_answers.h"
 #include "server/kept/keyed_routes.h"
 #include "server/kept/response_routes.h"
 
@@ -7,10 +8,13 @@ namespace murmur::http {
 
 KeptRoutes::KeptRoutes(const AnswerPlace& place, JobService& jobs)
     : keyed_(std::make_unique<KeyedRoutes>(place, jobs)),
+      held_(std::make_unique<HeldAnswers>(place)),
       responses_(std::make_unique<ResponseRoutes>(place, jobs)) {}
 
 KeptRoutes::~KeptRoutes() = default;
 
-std::vector<RouteFamily*> KeptRoutes::families() const { return {keyed_.get(), responses_.get()}; }
+std::vector<RouteFamily*> KeptRoutes::families() const {
+  return {keyed_.get(), held_.get(), responses_.get()};
+}
 
 }  // namespace murmur::http

@@ -8,13 +8,14 @@
 
 namespace murmur::http {
 
+class HeldAnswers;
 class KeyedRoutes;
 class ResponseRoutes;
 class RouteFamily;
 
-/// The routes whose work outlives its connection: requests with an Idempotency-Key, and background
-/// responses. All of a node's servers for users share one. Destroying it cancels that work; the
-/// executor must no longer run then.
+/// The routes whose work outlives its connection: requests with an Idempotency-Key or Murmur-Hold,
+/// and background responses. All of a node's servers for users share one. Destroying it cancels
+/// that work; the executor must no longer run then.
 class KeptRoutes {
  public:
   /// Takes up the background responses that earlier processes left. `jobs` must outlive it.
@@ -28,6 +29,7 @@ class KeptRoutes {
 
  private:
   std::unique_ptr<KeyedRoutes> keyed_;
+  std::unique_ptr<HeldAnswers> held_;
   std::unique_ptr<ResponseRoutes> responses_;
 };
 

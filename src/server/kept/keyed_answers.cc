@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "base/say.h"
+#include "server/attachments/file_loader.h"
 #include "server/chat/engine_routes.h"
 #include "server/chat/reply.h"
 #include "server/http/server_context.h"
+#include "server/jobs/file_routes.h"
 
 namespace murmur::http {
 namespace {
@@ -136,6 +138,66 @@ Response too_much_keyed(std::string_view path) {
 
 }  // namespace
 
+asio::awaitable<Result<std::vector<openai::AttachedFile>, Response>> files_of(
+    Request& request, Connection& connection) {
+  FileMemory memory(connection.context());
+  auto files = co_await take_files(request, connection.context(), memory);
+  if (!files) { co_return files; }
+  auto refusal = co_await load_stored_files(*files, request, connection, memory);
+  if (refusal) { files = *std::move(refusal); }
+  co_return files;
+}
+
+void KeyedAnswer::start(const AnswerPlace& place, Request request,
+                        std::vector<openai::AttachedFile> files, std::size_t others_bytes,
+                        std::function<void(std::string_view)> on_events,
+                        std::function<void(Answered)> done) {
+  request_bytes = request.body.size();
+  for (const openai::AttachedFile& file : files) { request_bytes += file.bytes.size(); }
+  if (others_bytes > 0 && others_bytes + request_bytes > place.limits.file_bytes_in_all) {
+    return done({.response = too_much_keyed(request.path), .failure = FailureKind::QueueFull});
+  }
+  pending = start_answer(place,
+                         {.owner = request.owner,
+                          .path = std::move(request.path),
+                          .body = std::move(request.body),
+                          .id = jobs::new_id(""),
+                          .is_erased_by_id = false,
+                          .client = request.client,
+                          .custody = request.custody,
+                          .files = std::move(files),
+                          .on_events = std::move(on_events)},
+                         std::move(done));
+  if (const Reply* const reply = pending->reply(); reply != nullptr && reply->streams()) {
+    record.is_stream = true;
+    record.content_type = reply->stream_form().content_type;
+  }
+  phase = Phase::Running;
+  watchers.wake();
+}
+
+void KeyedAnswer::add(std::string_view events) {
+  last_piece_at = record.answer.size();
+  record.answer += events;
+  watchers.wake();
+}
+
+void KeyedAnswer::end(const AnswerPlace& place, Answered answered) {
+  if (!record.answer.empty()) {
+    const Reply& reply = *pending->reply();
+    record.header_lines = reply.header_lines();
+    if (answered.failure) { place.on_failed("a keyed stream failed: " + reply.cause()); }
+  } else if (answered.response.status == 200) {
+    record.header_lines = std::move(answered.response.more_headers);
+    record.answer = std::move(answered.response.body);
+  } else {
+    failure = std::move(answered.response);
+  }
+  pending.reset();
+  phase = Phase::Ended;
+  watchers.wake();
+}
+
 KeyedAnswers::~KeyedAnswers() {
   for (const auto& [index, answer] : answers_) { answer->pending.reset(); }
 }
@@ -221,41 +283,18 @@ asio::awaitable<std::optional<jobs::KeyRecord>> KeyedAnswers::look_up(Connection
 
 void KeyedAnswers::start(const Answer& answer, Request request,
                          std::vector<openai::AttachedFile> files) {
-  answer->request_bytes = request.body.size();
-  for (const openai::AttachedFile& file : files) { answer->request_bytes += file.bytes.size(); }
-  std::size_t bytes = answer->request_bytes;
-  for (const auto& [index, other] : answers_) {
-    bytes += other->pending ? other->request_bytes : 0;
-  }
-  if (bytes > std::max(place_.limits.file_bytes_in_all, answer->request_bytes)) {
-    return on_answered(
-        answer, {.response = too_much_keyed(request.path), .failure = FailureKind::QueueFull});
-  }
+  std::size_t others_bytes = 0;
+  for (const auto& [index, other] : answers_) { others_bytes += other->running_bytes(); }
   // The answer owns these callbacks, so they must not own it.
   const std::weak_ptr<KeyedAnswer> weak = answer;
-  answer->pending = start_answer(
-      place_,
-      {.owner = request.owner,
-       .path = std::move(request.path),
-       .body = std::move(request.body),
-       .id = jobs::new_id(""),
-       .client = request.client,
-       .custody = request.custody,
-       .files = std::move(files),
-       .on_events = [this, weak](std::string_view events) { on_events(weak.lock(), events); }},
+  answer->start(
+      place_, std::move(request), std::move(files), others_bytes,
+      [this, weak](std::string_view events) { on_events(weak.lock(), events); },
       [this, weak](Answered answered) { on_answered(weak.lock(), std::move(answered)); });
-  if (const Reply* const reply = answer->pending->reply(); reply != nullptr && reply->streams()) {
-    answer->record.is_stream = true;
-    answer->record.content_type = reply->stream_form().content_type;
-  }
-  answer->phase = KeyedAnswer::Phase::Running;
-  answer->watchers.wake();
 }
 
 void KeyedAnswers::on_events(const Answer& answer, std::string_view bytes) {
-  answer->last_piece_at = answer->record.answer.size();
-  answer->record.answer += bytes;
-  answer->watchers.wake();
+  answer->add(bytes);
   if (answer->record.answer.size() <= kKeyedAnswerBytesMax) { return; }
   answer->phase = KeyedAnswer::Phase::Cut;
   answer->pending.reset();
@@ -263,21 +302,9 @@ void KeyedAnswers::on_events(const Answer& answer, std::string_view bytes) {
 }
 
 void KeyedAnswers::on_answered(const Answer& answer, Answered answered) {
-  jobs::KeyRecord& record = answer->record;
-  const bool has_streamed = !record.answer.empty();
-  if (has_streamed) {
-    const Reply& reply = *answer->pending->reply();
-    record.header_lines = reply.header_lines();
-    if (answered.failure) { place_.on_failed("a keyed stream failed: " + reply.cause()); }
-  } else if (answered.response.status == 200) {
-    record.header_lines = std::move(answered.response.more_headers);
-    record.answer = std::move(answered.response.body);
-  } else {
-    answer->failure = std::move(answered.response);
-  }
-  answer->pending.reset();
-  answer->phase = KeyedAnswer::Phase::Ended;
-  if (answered.failure) { return remove(answer); }
+  const bool has_failed = answered.failure.has_value();
+  answer->end(place_, std::move(answered));
+  if (has_failed) { return remove(answer); }
   keep(answer);
 }
 

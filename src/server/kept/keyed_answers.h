@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -22,14 +23,14 @@ namespace murmur::http {
 
 inline constexpr std::string_view kReplayedHeaderLine = "Idempotent-Replayed: true\r\n";
 
-/// The answer to a request with an Idempotency-Key. All connections with that key read it, each
-/// from its start and at its own pace.
+/// The answer to a request with an Idempotency-Key or a Murmur-Hold. All connections with that key
+/// read it, each from its start and at its own pace.
 struct KeyedAnswer {
   enum class Phase {
     Opening,  ///< its first connection has not started it yet, and the others wait
     Running,
     Ended,
-    Cut,      ///< it grew too long, and is broken off
+    Cut,      ///< it grew too long or was cancelled, and is broken off
     Dropped,  ///< it never started; those that waited try for themselves
   };
 
@@ -45,7 +46,21 @@ struct KeyedAnswer {
   std::unique_ptr<PendingAnswer> pending = nullptr;  ///< set while it is Running
 
   [[nodiscard]] bool is_held() const { return phase == Phase::Ended && Clock::now() < held_until; }
+  [[nodiscard]] std::size_t running_bytes() const { return pending ? request_bytes : 0; }
+
+  /// Submits the request, whose `files` were taken out of its body. The callbacks must call add()
+  /// and end(). Calls `done` at once if there is no room beside the others' running_bytes().
+  void start(const AnswerPlace& place, Request request, std::vector<openai::AttachedFile> files,
+             std::size_t others_bytes, std::function<void(std::string_view)> on_events,
+             std::function<void(Answered)> done);
+  void add(std::string_view events);
+  void end(const AnswerPlace& place, Answered answered);
 };
+
+/// Takes the files out of a request's body, and loads those that it names by an id. The arguments
+/// must outlive the coroutine.
+[[nodiscard]] asio::awaitable<Result<std::vector<openai::AttachedFile>, Response>> files_of(
+    Request& request, Connection& connection);
 
 /// Sends an answer that is past Opening, in the same way as one without a key. `first_silence` is
 /// the longest wait for a stream's head. Returns whether the connection can continue.

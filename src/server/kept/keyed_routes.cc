@@ -11,11 +11,9 @@
 #include "base/encoding.h"
 #include "base/say.h"
 #include "net/crypto/sha256.h"
-#include "server/attachments/file_loader.h"
 #include "server/chat/engine_routes.h"
 #include "server/http/routes.h"
 #include "server/http/send.h"
-#include "server/jobs/file_routes.h"
 #include "server/jobs/job_call.h"
 #include "server/kept/background_request.h"
 
@@ -149,18 +147,10 @@ asio::awaitable<bool> KeyedRoutes::generate(Request request, Answer opened,
     answers_.drop(opened);
     co_return false;
   }
-  FileMemory memory(connection.context());
-  auto files = co_await take_files(request, connection.context(), memory);
-  std::optional<Response> refusal;
-  if (files) {
-    refusal = co_await load_stored_files(*files, request, connection, memory);
-  } else {
-    refusal = files.error();
-  }
-  memory.release();
-  if (refusal) {
+  auto files = co_await files_of(request, connection);
+  if (!files) {
     answers_.drop(opened);
-    co_return co_await connection.respond(*std::move(refusal));
+    co_return co_await connection.respond(files.error());
   }
   answers_.start(opened, std::move(request), *std::move(files));
   co_return co_await send_keyed(connection, opened, false, first_silence);

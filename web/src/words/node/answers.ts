@@ -157,6 +157,7 @@ export const hant = {
     '這個節點沒有這個模型；它有：{models}（加上 --unknown-model murmur 就能接受任何名稱）',
   operation_slow: '這比平常花的時間更久，但仍有可能完成',
   run_not_found: '節點已經不記得那個答案；它只記得最近的答案，停止後就會忘記',
+  answer_not_found: '節點已經沒有這個答案的其餘部分；答案只保留一小時，節點停止後就會消失',
 
   engine_not_running: '引擎沒有在執行',
   engine_down: '引擎沒有在執行：{cause}',
@@ -355,6 +356,7 @@ export const hans: typeof hant = {
     '这个节点没有这个模型；它有：{models}（加上 --unknown-model murmur 就能接受任何名称）',
   operation_slow: '这比平常花的时间更久，但仍有可能完成',
   run_not_found: '节点已经不记得那个答案；它只记得最近的答案，停止后就会忘记',
+  answer_not_found: '节点已经没有这个答案的其余部分；答案只保留一小时，节点停止后就会消失',
 
   engine_not_running: '引擎没有在运行',
   engine_down: '引擎没有在运行：{cause}',
