@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { ended, upload } from '../sdk/support/batch_api.mjs';
 import { assertAllAnswered, nodeOn, sql, storeIn } from '../sdk/support/batch_store.mjs';
-import { open, put, skip } from '../sdk/support/browser.mjs';
+import { open, put, reload, skip } from '../sdk/support/browser.mjs';
 import { binary, eventually, scratch, tinyModel } from '../sdk/support/murmur.mjs';
 import { choose } from '../sdk/support/page_files.mjs';
+import { importFile, storedTurns } from '../sdk/support/page_tabs.mjs';
 import { openWith } from './browser_state.mjs';
 import { valuesIn } from './facts.mjs';
 import {
@@ -275,7 +276,11 @@ async function pageChats(t, release) {
     await page.getByText('desk wrote this').nth(at).waitFor();
   }
   await put(page, 'And now?');
+  await page.locator('.end').nth(questions.length).waitFor();
   await page.getByText('A new answer.').waitFor();
+  await reload(page);
+  assert.deepEqual(await page.locator('.bubble p').allTextContents(), [...questions, 'And now?']);
+  assert.equal((await storedTurns(page)).length, questions.length + 1);
   assert.deepEqual(page.complaints, []);
 }
 
@@ -303,7 +308,7 @@ async function pageAttachments(t, release) {
   );
 }
 
-/** The export lacks the file's bytes, so the page asks for them. */
+/** If the export lacks the file's bytes, the page asks for them. */
 async function pageExport(t, release) {
   const page = await open(t, await serveReader(new Program(t, binary)));
   await page.getByText('Move or keep chats').click();
@@ -314,9 +319,11 @@ async function pageExport(t, release) {
   await page.getByRole('button', { name: `System prompt ${system}` }).waitFor();
   assert.ok(await page.getByRole('checkbox', { name: 'This device only' }).isChecked());
   await put(page, shed.question);
-  await choose(page, { [shed.name]: shed.text }, 'Attach again');
+  const file = recorded(release, 'export.json');
+  if (!readJson(file).documents) await choose(page, { [shed.name]: shed.text }, 'Attach again');
   const sources = page.locator('.turn').nth(1).locator('.sources');
   await sources.getByText(`${shed.name}, line 3`).waitFor();
+  assert.equal(await importFile(page, readFileSync(file)), 'Chats imported: 0. Already here: 1.');
 }
 
 for (const release of releases) {

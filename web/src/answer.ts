@@ -30,6 +30,8 @@ export interface Answer {
   secondsLeft?: number;
   /** How far the node is with the model for which the question waits. */
   awaited?: Coded;
+  /** Whether the node cannot be reached at the moment. */
+  isSilent?: boolean;
   /**
    * How it was made: "strongest", "vote" ... as in docs/dev/api_internals.md; undefined until it
    * has ended.

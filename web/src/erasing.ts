@@ -1,19 +1,20 @@
 // Deletes on the node what the user has deleted or removed here, and tries until that is done.
 import { computed, effect } from '@preact/signals';
-import { chats, removed, storedChats } from './chats.ts';
+import { chats, chatsIn, removed } from './chats.ts';
 import { NodeError } from './coded.ts';
 import { isLost } from './devices/cluster.ts';
 import { attachments } from './documents/attachments.ts';
 import { filesOf, isLibrary } from './documents/files.ts';
 import { sweep } from './documents/kept.ts';
 import { abandonedUploads } from './documents/uploads.ts';
-import { forgetChat, forgetDocument } from './node.ts';
+import { forgetAnswer, forgetChat, forgetDocument } from './node.ts';
+import { storedRecords } from './records.ts';
 import { noteRemains } from './remains.tsx';
 import { dropTrace, noteTrace, type Trace, traces } from './traces.ts';
 
 const unsentFiles = () =>
   attachments.all().flatMap((all) => all.flatMap((it) => it.accepted?.file.id ?? []));
-const sentFiles = () => chats.value.flatMap((chat) => filesOf(chat.turns)).map((it) => it.id);
+const sentFiles = () => chats.value.flatMap((chat) => filesOf(chat.all)).map((it) => it.id);
 /** As texts, so that an effect runs only when the files have changed. */
 const unsentList = computed(() => unsentFiles().join(' '));
 const sentList = computed(() => [...new Set(sentFiles())].sort().join(' '));
@@ -43,14 +44,16 @@ async function unsentElsewhere(): Promise<string[]> {
 /** Returns the ids of the files that a chat has, sent or not, in any tab. */
 async function wantedFiles(): Promise<Set<string>> {
   const elsewhere = await unsentElsewhere();
-  const stored = (await storedChats()).flatMap((chat) => filesOf(chat.turns)).map((it) => it.id);
+  const turns = chatsIn(await storedRecords()).flatMap((chat) => chat.all);
+  const stored = turns.flatMap((it) => it.files ?? []).map((it) => it.id);
   return new Set([...elsewhere, ...stored, ...sentFiles(), ...unsentFiles()]);
 }
 
 /** Returns whether the node is done with it. An error such as 404 says that it has nothing left. */
 async function erase({ kind, id }: Trace): Promise<boolean> {
   try {
-    noteRemains(await (kind === 'chats' ? forgetChat(id) : forgetDocument(id)));
+    const forget = { chats: forgetChat, documents: forgetDocument, answers: forgetAnswer }[kind];
+    noteRemains(await forget(id));
     return true;
   } catch (error) {
     return error instanceof NodeError && !error.mayPass && error.status !== 401;
@@ -95,7 +98,15 @@ function eraseSoon() {
   });
 }
 
-/** Unsent files end with the page. Their notes stay, in case these requests do not arrive. */
+/** Tells the node to cancel an answer, and to hold it no longer. */
+export function release(id: string) {
+  forgetAnswer(id).catch(() => {
+    noteTrace('answers', id);
+    eraseSoon();
+  });
+}
+
+/** Unsent files leave the node with the page. Their notes stay, in case these requests fail. */
 function eraseUnsent() {
   const [sent, unsent] = [sentFiles(), unsentFiles()];
   for (const { id, files } of traces()) {

@@ -1,6 +1,8 @@
 import { effect } from '@preact/signals';
 import { render } from 'preact';
+import { followAnswers } from './answering.ts';
 import { App } from './app.tsx';
+import { keepUnsentFiles } from './ask/unsent_files.ts';
 import { load } from './chats.ts';
 import { follow } from './devices/cluster.ts';
 import { followSetup } from './devices/setup.tsx';
@@ -19,7 +21,11 @@ effect(() => {
   document.documentElement.lang = language.value;
 });
 takeKeyFromAddress();
-render(<App />, document.getElementById('app')!);
-void load().then(followDeletions);
+const loaded = load();
+// A question must not be asked before its chat is there, but a store may never answer.
+void Promise.race([loaded, new Promise((resolve) => setTimeout(resolve, 3000))]).then(() =>
+  render(<App />, document.getElementById('app')!),
+);
+void loaded.then(followAnswers).then(keepUnsentFiles).then(followDeletions);
 void follow();
 void followSetup();

@@ -52,7 +52,10 @@ export interface ServerEvent {
   data: string;
 }
 
-/** Yields a response's server-sent events until it ends. */
+/** A stream of the node is never silent for more than two seconds. After this time, it is dead. */
+const silenceMs = 15_000;
+
+/** Yields a response's server-sent events until it ends or falls silent. */
 async function* eventsOf(response: Response): AsyncGenerator<ServerEvent> {
   const waiting: ServerEvent[] = [];
   const parser = createParser({
@@ -60,7 +63,8 @@ async function* eventsOf(response: Response): AsyncGenerator<ServerEvent> {
   });
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   for (;;) {
-    const { done, value } = await reader.read();
+    const timer = setTimeout(() => void reader.cancel(), silenceMs);
+    const { done, value } = await reader.read().finally(() => clearTimeout(timer));
     if (done) return;
     parser.feed(value);
     yield* waiting.splice(0);
@@ -93,25 +97,55 @@ export interface Question {
   murmur?: PlanOptions & { trace: 'stream'; sources: 'apart'; kind?: Kind };
 }
 
-/** Asks a question of a chat, and yields the JSON of each piece of the answer. */
-export async function* ask(
-  chat: string,
-  question: Question,
-  signal: AbortSignal,
-  headers: Record<string, string> = {},
-): AsyncGenerator<string> {
-  const response = await request('/v1/chat/completions', {
-    method: 'POST',
-    signal,
-    headers: { 'Content-Type': 'application/json', 'Murmur-Chat': chat, ...headers },
-    body: JSON.stringify({ ...question, stream: true, truncation: 'auto' }),
-  });
-  for await (const { data } of eventsOf(response)) {
-    if (data === '[DONE]') return;
-    yield data;
+/**
+ * Yields the JSON of each piece of an answer, and then its seconds if it had ended before. Gives up
+ * if it has not begun within `waitMs`.
+ */
+async function* piecesOf(path: string, options: RequestInit, signal: AbortSignal, waitMs?: number) {
+  const abort = new AbortController();
+  const giveUp = () => abort.abort(new NodeError());
+  signal.addEventListener('abort', giveUp, { signal: abort.signal });
+  const timer = waitMs && setTimeout(giveUp, waitMs);
+  try {
+    if (signal.aborted) giveUp();
+    const response = await request(path, { ...options, signal: abort.signal });
+    clearTimeout(timer);
+    const tookMs = response.headers.get('Murmur-Took-Ms');
+    for await (const { data } of eventsOf(response)) {
+      if (data !== '[DONE]') {
+        yield data;
+        continue;
+      }
+      if (tookMs) yield Number(tookMs) / 1000;
+      return;
+    }
+  } finally {
+    clearTimeout(timer);
   }
-  throw new NodeError({}, 200); // it broke off
+  throw new NodeError(); // it broke off
 }
+
+/**
+ * Asks a question of a chat, and yields the pieces of the answer, which the node holds under the id
+ * `hold`. Without one, the question only reads ahead what the user has not sent.
+ */
+export function ask(chat: string, question: Question, signal: AbortSignal, hold?: string) {
+  const headers = {
+    'Content-Type': 'application/json',
+    'Murmur-Chat': chat,
+    ...(hold ? { 'Murmur-Hold': hold } : { 'Murmur-Unsent': '1' }),
+  };
+  const body = JSON.stringify({ ...question, stream: true, truncation: 'auto' });
+  const slowBytesPerMs = 20;
+  const waitMs = hold ? silenceMs + body.length / slowBytesPerMs : undefined;
+  return piecesOf('/v1/chat/completions', { method: 'POST', headers, body }, signal, waitMs);
+}
+
+const answerPath = (id: string) => `/murmur/answers/${encodeURIComponent(id)}`;
+
+/** Yields the pieces of an answer that the node holds, from the first one on. */
+export const heldAnswer = (id: string, signal: AbortSignal) =>
+  piecesOf(answerPath(id), {}, signal, silenceMs);
 
 export interface Uploaded {
   id: string;
@@ -207,6 +241,9 @@ export const forgetDocument = (id: string) =>
 
 /** Erases a chat from the prompt caches of all members. */
 export const forgetChat = (id: string) => erase(`/murmur/chats/${encodeURIComponent(id)}`);
+
+/** Cancels an answer that the node holds, and erases it there. */
+export const forgetAnswer = (id: string) => erase(answerPath(id));
 
 /** Yields what happens in the cluster, from its state now on. */
 export async function* watch(signal: AbortSignal): AsyncGenerator<ServerEvent> {

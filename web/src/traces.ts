@@ -2,8 +2,8 @@
 // so a deletion that could not be sent is not forgotten.
 
 export interface Trace {
-  /** An uploaded document, or a chat that was deleted here. */
-  kind: 'documents' | 'chats';
+  /** An uploaded document, a chat that was deleted here, or an answer that is stored or stopped. */
+  kind: 'documents' | 'chats' | 'answers';
   /** Its id at the node. */
   id: string;
   /** The ids by which chats name the document. The node's may differ after a second upload. */

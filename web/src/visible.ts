@@ -6,10 +6,3 @@ export async function seen() {
     });
   }
 }
-
-let hiddenAt = -1;
-document.addEventListener('visibilitychange', () => {
-  if (document.hidden) hiddenAt = performance.now();
-});
-/** Whether the page was out of sight since then. Phones cut the connections of such pages. */
-export const wasHiddenSince = (time: number) => hiddenAt > time;

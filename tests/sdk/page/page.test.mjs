@@ -68,7 +68,7 @@ test('a question is answered while one reads, and stays in the browser', { skip 
   await page.getByText('desk is writing').waitFor();
   await reload(page);
   await page.getByText('Explain more.', { exact: true }).waitFor();
-  await page.getByText('Stopped').waitFor();
+  await page.getByText('desk is writing').waitFor();
   assert.deepEqual(page.complaints, []);
 });
 
@@ -138,7 +138,7 @@ test('nothing that was written is lost', { skip }, async (t) => {
   await page.locator('.editing').getByRole('button', { name: 'Send' }).click();
   const chats = page.getByRole('navigation', { name: 'Chats' });
   await chats.getByRole('button', { name: 'Another first', exact: true }).waitFor();
-  await chats.getByRole('button', { name: 'First', exact: true }).click();
+  await page.getByRole('button', { name: 'Earlier version' }).click();
   await answered(3);
 
   const tab = await page.context().newPage();

@@ -320,6 +320,7 @@ test('the bytes of a file are deleted with the last chat that has it', { skip },
   const kept = (count) =>
     eventually(async () => (await keptFiles(page, 'count')) === count, `${count} files`);
   await kept(2);
+  page.on('dialog', (dialog) => dialog.accept());
   await page.getByRole('button', { name: 'Delete: Compare them.' }).click();
   await kept(1);
   await page.getByRole('button', { name: 'Delete: How much' }).click();

@@ -188,7 +188,7 @@ async function walkThroughAsk(home) {
 
   const full = coded('context_exceeded', { tokens: 7790, context: 4096 });
   const error = { message: full.text, message_coded: full };
-  for (const end of [(it) => it.send({ error }), (it) => it.response.destroy()])
+  for (const end of [(it) => it.send({ error }), (it) => (it.write('半'), it.response.end())])
     await fails(page, () =>
       put(page, '再問')
         .then(() => node.asked())

@@ -31,6 +31,7 @@ test('each chat has its own id, by which it is erased, also later', { skip }, as
   const second = await chatOf(both, 'Two?');
   assert.notEqual(second, first);
 
+  page.on('dialog', (dialog) => dialog.accept());
   await press(page, 'Delete: Two?');
   await eventually(() => node.deletedChats.length > 0, 'the node is told');
   let refusals = 0;
@@ -59,6 +60,7 @@ test('a deletion names the devices that it has not reached', { skip }, async (t)
   };
   node.afterDeletion = away('laptop-0381');
   await chatOf(both, 'One?');
+  page.once('dialog', (dialog) => dialog.accept());
   await press(page, 'Delete: One?');
   await isTold('Not reached: laptop.');
 

@@ -153,6 +153,7 @@ test('the node deletes a removed file, unless a chat still has it', { skip }, as
 
   await tab.goto('about:blank');
   await loses('in_tab.txt');
+  page.on('dialog', (dialog) => dialog.accept());
   await press(page, `Delete: ${question}`);
   await loses('sent.txt');
   await loses('unsent.txt');
@@ -183,6 +184,7 @@ test('what is deleted offline leaves the node when the browser is back', { skip 
     await attach(page, { ...textOf(`${name}.txt`), ...textOf('common.txt') });
     await exchange(page, `What is in the ${name} notes?`);
   }
+  page.on('dialog', (dialog) => dialog.accept());
   const deleteOffline = async (name) => {
     await page.context().setOffline(true);
     const failed = page.waitForEvent('requestfailed', (it) => it.method() === 'DELETE');

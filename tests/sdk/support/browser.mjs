@@ -63,6 +63,7 @@ export async function reload(page) {
     });
   await storeIsIdle();
   await page.reload();
+  await page.locator('.top').waitFor();
   await storeIsIdle();
 }
 

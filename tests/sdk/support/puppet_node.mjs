@@ -26,6 +26,12 @@ function sendPageFile(response, name) {
   response.writeHead(200, { 'Content-Type': type }).end(bytes);
 }
 
+/** Sends signs of life, as a node does. The page gives up a stream without them. */
+function keepAlive(response) {
+  const timer = setInterval(() => response.writableEnded || response.write(':\n\n'), 2000);
+  response.on('close', () => clearInterval(timer));
+}
+
 /** A question that the page has asked, and the stream of its answer. */
 class Call {
   isClosed = false;
@@ -34,6 +40,7 @@ class Call {
     Object.assign(this, { body, response, chat: response.req.headers['murmur-chat'] });
     response.writeHead(200, { 'Content-Type': 'text/event-stream' }).flushHeaders();
     response.on('close', () => (this.isClosed = true));
+    keepAlive(response);
   }
 
   send(piece) {
@@ -119,6 +126,7 @@ export class PuppetNode {
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });
     response.write([...this.#events.values()].join(''));
     this.#listeners.push(response);
+    keepAlive(response);
   }
 
   async #serve(real, request, response) {

@@ -1,19 +1,34 @@
-import { useEffect, useRef } from 'preact/hooks';
-import { drop } from '../asking.ts';
-import { begin, chats, current, isFull, open, search, titles } from '../chats.ts';
+import { useState } from 'preact/hooks';
+import { begin, chats, current, remove, search, shownId, titles } from '../chats.ts';
 import { Libraries } from '../documents/library.tsx';
 import { words } from '../language.ts';
+import { isFull } from '../records.ts';
 import { Remains } from '../remains.tsx';
+import { placeOf } from '../turns.ts';
 import { ChatTools } from './chat_tools.tsx';
 import { Composer } from './composer.tsx';
+import { useEndInView } from './end_in_view.ts';
+import { once } from './keys.ts';
 import { TurnView } from './turn_view.tsx';
 import { Welcome } from './welcome.tsx';
 
 function Chats() {
   const w = words.value;
+  // Only a narrow screen folds the list.
+  const [isOpen, setOpen] = useState(false);
+  const show = (id?: string) => {
+    if (id) shownId.value = id;
+    else begin();
+    setOpen(false);
+  };
   return (
-    <nav class="chats" aria-label={w.chats}>
-      <button onClick={begin}>{w.newChat}</button>
+    <nav class={isOpen ? 'chats open' : 'chats'} aria-label={w.chats}>
+      <div class="first-row">
+        <button onClick={() => show()}>{w.newChat}</button>
+        <button class="unfold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {w.allChats(chats.value.length)}
+        </button>
+      </div>
       {(chats.value.length > 1 || search.value) && (
         <input
           type="search"
@@ -29,8 +44,8 @@ function Chats() {
           <li key={id}>
             <button
               class="title"
-              aria-current={id === current.value.id ? 'page' : undefined}
-              onClick={() => open(id)}
+              aria-current={id === shownId.value ? 'page' : undefined}
+              onClick={() => show(id)}
             >
               {title}
             </button>
@@ -38,7 +53,7 @@ function Chats() {
               class="quiet"
               aria-label={`${w.remove}: ${title}`}
               title={w.whatRemains}
-              onClick={() => drop(id)}
+              onClick={once(() => confirm(w.deleteChat(title)) && remove(id))}
             >
               ×
             </button>
@@ -53,31 +68,21 @@ function Chats() {
 
 export function AskView() {
   const { id, turns } = current.value;
-  const end = useRef<HTMLDivElement>(null);
-  // A new question is shown at once; an answer that grows does not move what somebody reads.
-  const notRead = turns.at(-1)?.answer.messagesNotRead; // its note comes before the answer
-  const last = turns.at(-1)?.answer;
-  // The map's legend grows with the readers.
-  const readers = last?.text ? undefined : last?.reading?.readers.length;
-  useEffect(
-    () => end.current?.scrollIntoView({ block: 'end' }),
-    [id, turns.length, notRead, readers],
-  );
+  const place = useEndInView(`${id} ${turns.at(-1)?.id}`);
   return (
     <div class="ask">
       <Chats />
       <main>
-        <div class="turns" tabIndex={0}>
+        <div class="turns" tabIndex={0} ref={place}>
           {turns.length === 0 && <Welcome />}
           {turns.map((turn, index) => (
             <TurnView
-              key={`${id} ${index}`}
+              key={`${id} ${placeOf(turn)}`}
               turn={turn}
               index={index}
               earlier={turns.slice(0, index)}
             />
           ))}
-          <div ref={end} />
         </div>
         {isFull.value && (
           <p class="notice" role="alert">

@@ -1,21 +1,23 @@
 // Moves the chats to another browser, and switches whether the node keeps what it has read of them.
 import { useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
-import { adopt, type Chat, chats } from '../chats.ts';
-import { words } from '../language.ts';
+import { chats } from '../chats.ts';
+import { listed, words } from '../language.ts';
 import { change, isLocal, look } from '../node.ts';
+import { isFull } from '../records.ts';
 import { Alert } from '../saying.tsx';
-import { fromFile, portable, toFile } from './chat_file.ts';
+import { adopt, fromFile, toFile } from './chat_file.ts';
 
-function exportAll() {
+/** Returns a sentence about what the file lacks, if it does. */
+async function exportAll(): Promise<string> {
+  const { json, lacks } = await toFile(chats.value);
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([toFile(chats.value)], { type: 'application/json' }));
+  link.href = URL.createObjectURL(new Blob([json], { type: 'application/json' }));
   link.download = 'murmur-chats.json';
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  return lacks.length ? words.value.exportLacks(listed(lacks)) : '';
 }
-
-const contentOf = (chat: Chat) => JSON.stringify([chat.system, portable(chat).turns]);
 
 /** Returns a sentence about the result. */
 async function importAll(file: File): Promise<string> {
@@ -25,9 +27,8 @@ async function importAll(file: File): Promise<string> {
     .then(fromFile)
     .catch(() => undefined);
   if (!found) return w.noChatFile(file.name);
-  const present = new Set(chats.value.map(contentOf));
-  const added = found.filter((it) => !present.has(contentOf(it)));
-  return (await adopt(added)) ? w.imported(added.length, found.length - added.length) : w.noRoom;
+  const count = await adopt(found);
+  return isFull.value ? w.noRoom : w.imported(count, found.chats.length - count);
 }
 
 export function ChatTools() {
@@ -54,14 +55,14 @@ export function ChatTools() {
       }
     >
       <summary>{w.chatTools}</summary>
-      <button onClick={exportAll} disabled={chats.value.length === 0}>
+      <button onClick={() => void exportAll().then(setNews)} disabled={chats.value.length === 0}>
         {w.exportChats}
       </button>
       <label>
         {w.importChats}
         <input type="file" accept=".json" onChange={(event) => void take(event.currentTarget)} />
       </label>
-      <small aria-live="polite">{news || w.exportLacks}</small>
+      <small aria-live="polite">{news || w.exportHas}</small>
       {keeps !== undefined && (
         <>
           <label>

@@ -10,40 +10,51 @@ import { isLong } from '../documents/files.ts';
 import { words } from '../language.ts';
 import { ask, seesPictures } from '../node.ts';
 import { Dial } from './dial.tsx';
-import { addFiles, addPasted, addPictures, canSee, draft, pictures, trouble } from './draft.ts';
+import { addFiles, addPasted, addPictures, canSee, draft, pictures } from './draft.ts';
+import { preparing, trouble } from './draft.ts';
 import { pastesFiles } from './drop_zone.tsx';
-import { isSend } from './keys.ts';
+import { isSend, once } from './keys.ts';
 import { SystemChip } from './system_prompt.tsx';
 
 function sendDraft() {
   const question = draft.value.trim();
   if (!question || isBusy()) return;
   const { accepted, refused } = takeAttachments();
-  void put({ question, pictures: pictures.value, refused }, accepted);
+  put({ question, pictures: pictures.value, refused }, accepted);
   draft.value = '';
   pictures.value = [];
   trouble.value = '';
 }
 
+const usable = () => attachments.value.filter((it) => !it.refusal);
+const refusals = () => attachments.value.length - usable().length;
+const givenCount = () => usable().length + pictures.value.length;
+
+/** Returns a function that tells later whether all that is on its way now has been attached. */
+function noteGiven() {
+  const uploads = usable().map((it) => it.abort);
+  const [refused, least] = [refusals(), givenCount() + preparing.value];
+  return () =>
+    !uploads.some((it) => it.signal.aborted) && refusals() <= refused && givenCount() >= least;
+}
+
 /**
- * Returns a function that sends the draft, and whether that waits for uploads. If one of these is
+ * Returns a function that sends the draft, and whether that waits for files. If one of these is
  * refused or removed, or another chat is shown, the draft stays for the user to decide.
  */
 function useSending(): [(event: Event) => void, boolean] {
-  const [awaited, setAwaited] = useState<{ chat: string; uploads: AbortController[] }>();
-  const isReady = !isUploading.value;
+  const [awaited, setAwaited] = useState<{ chat: string; hasAll: () => boolean }>();
+  const isReady = () => !isUploading.value && !preparing.value;
   useEffect(() => setAwaited(undefined), [shownId.value]);
   useEffect(() => {
-    if (awaited?.chat !== shownId.value || !isReady) return;
+    if (awaited?.chat !== shownId.value || !isReady()) return;
     setAwaited(undefined);
-    const refused = attachments.value.filter((it) => it.refusal).map((it) => it.abort);
-    if (!awaited.uploads.some((it) => it.signal.aborted || refused.includes(it))) sendDraft();
-  }, [awaited, isReady]);
+    if (awaited.hasAll()) sendDraft();
+  }, [awaited, isReady()]);
   const send = (event: Event) => {
     event.preventDefault();
-    const uploads = attachments.value.filter((it) => !it.refusal).map((it) => it.abort);
-    if (!isUploading.value) sendDraft();
-    else if (draft.value.trim()) setAwaited({ chat: shownId.value, uploads });
+    if (isReady()) sendDraft();
+    else if (draft.value.trim()) setAwaited({ chat: shownId.value, hasAll: noteGiven() });
   };
   return [send, awaited !== undefined];
 }
@@ -59,7 +70,7 @@ function useReadingAhead() {
     if (!question) return undefined;
     const abort = new AbortController();
     const read = async () => {
-      for await (const _ of ask(chat, question, abort.signal, { 'Murmur-Unsent': '1' }));
+      for await (const _ of ask(chat, question, abort.signal));
     };
     // The real question reports any error.
     const timer = setTimeout(() => read().catch(() => undefined), settleTime);
@@ -97,7 +108,7 @@ export function Composer() {
 
   const add = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     trouble.value = '';
-    void addPictures([...(input.files ?? [])]);
+    addPictures([...(input.files ?? [])]);
     input.value = '';
   };
   return (
@@ -148,11 +159,11 @@ export function Composer() {
           </label>
         )}
         {isBusy() ? (
-          <button type="button" class="main" onClick={stop}>
+          <button type="button" class="main" onClick={once(stop)}>
             {w.stop}
           </button>
         ) : (
-          <button class="main" disabled={!text.trim()}>
+          <button type="button" class="main" disabled={!text.trim()} onClick={once(send)}>
             {w.send}
           </button>
         )}

@@ -17,7 +17,7 @@ const isForBatch = () => location.hash === '#batches';
 function take(event: Event, data: DataTransfer) {
   event.preventDefault();
   if (isForBatch()) return chooseTransferred(data);
-  void addTransferred(data);
+  addTransferred(data);
   if (location.hash) location.hash = '#ask';
 }
 

@@ -11,3 +11,8 @@ export const isSend = (event: KeyboardEvent) =>
   !event.isComposing &&
   event.keyCode !== 229 &&
   !isTouched.matches;
+
+/** Ignores the second half of a double click, for which another button may be under the pointer. */
+export const once = (action: (event: Event) => void) => (event: MouseEvent) => {
+  if (event.detail < 2) action(event);
+};

@@ -1,10 +1,14 @@
 // A question in its chat. It can be edited, and is folded if it is long.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { putAgain } from '../asking.ts';
-import type { Turn } from '../chats.ts';
 import { Files } from '../documents/chips.tsx';
 import { words } from '../language.ts';
+import type { Turn } from '../turns.ts';
 import { isSend } from './keys.ts';
+import { PerChat } from './per_chat.ts';
+
+/** The texts of the questions that are being edited, by turn. */
+const edits = new PerChat<Record<string, string | undefined>>({}, { name: 'edits' });
 
 function Text({ text }: { text: string }) {
   const [isOpen, setOpen] = useState(false);
@@ -34,7 +38,8 @@ function Text({ text }: { text: string }) {
 
 export function Question({ turn, index }: { turn: Turn; index: number }) {
   const w = words.value;
-  const [draft, setDraft] = useState<string>();
+  const draft = edits.value[turn.id];
+  const setDraft = (text?: string) => (edits.value = { ...edits.value, [turn.id]: text });
   const [files, setFiles] = useState(turn.files ?? []);
   const edit = () => {
     setDraft(turn.question);
@@ -44,7 +49,7 @@ export function Question({ turn, index }: { turn: Turn; index: number }) {
     event.preventDefault();
     if (!draft?.trim()) return;
     setDraft(undefined);
-    void putAgain({ ...turn, question: draft.trim(), files, settles: undefined }, index);
+    putAgain({ ...turn, question: draft.trim(), files, settles: undefined }, index);
   };
   if (draft !== undefined) {
     return (

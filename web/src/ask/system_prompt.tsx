@@ -1,5 +1,5 @@
 // The system prompt of the chat that is shown.
-import { current, keepShown, setSystem } from '../chats.ts';
+import { current, setSystem } from '../chats.ts';
 import { words } from '../language.ts';
 
 export const systemField = 'system-prompt';
@@ -16,7 +16,6 @@ export function SystemField() {
         aria-describedby="system-hint"
         value={current.value.system ?? ''}
         onInput={(event) => setSystem(event.currentTarget.value)}
-        onChange={() => void keepShown()}
       />
       <small id="system-hint">{w.systemHint}</small>
     </div>
@@ -33,10 +32,6 @@ export function SystemChip() {
     field.closest('details')!.open = true;
     field.focus();
   };
-  const clear = () => {
-    setSystem('');
-    void keepShown();
-  };
   return (
     <div class="system-chip">
       <button type="button" class="quiet" title={w.changeSystem} onClick={edit}>
@@ -47,7 +42,7 @@ export function SystemChip() {
         class="quiet"
         aria-label={w.clearSystem}
         title={w.clearSystem}
-        onClick={clear}
+        onClick={() => setSystem('')}
       >
         ×
       </button>

@@ -1,8 +1,9 @@
 // One question and its answer: who works on it now, what they propose, and who wrote it.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Answer, differs, draftNumber, type Proposal, writers } from '../answer.ts';
-import { putAgain, stop } from '../asking.ts';
-import { current, type Turn } from '../chats.ts';
+import { stopTurn } from '../answering.ts';
+import { putAgain } from '../asking.ts';
+import { current } from '../chats.ts';
 import { nameOf, ownName } from '../devices/cluster.ts';
 import { filesOf, isLong } from '../documents/files.ts';
 import { Missing } from '../documents/missing.tsx';
@@ -14,8 +15,11 @@ import { textOf, timeLeft, withSources } from '../documents/texts.ts';
 import { listed, words } from '../language.ts';
 import { type Allowed, rendered } from '../markdown.ts';
 import { say, Why } from '../saying.tsx';
+import type { Turn } from '../turns.ts';
+import { once } from './keys.ts';
 import { Question } from './question.tsx';
 import { Verdict } from './verdict.tsx';
+import { Versions } from './versions.tsx';
 
 /** Returns whether the answer of the last turn may repeat the text of a document. */
 function isAboutDocuments(turns: Turn[]): boolean {
@@ -50,6 +54,7 @@ const namesOf = (proposals: Proposal[]) => [...new Set(proposals.map((it) => it.
 /** Says in one line what happens now. */
 function doing(answer: Answer): string {
   const w = words.value;
+  if (answer.isSilent) return w.unreachable;
   if (answer.awaited) return say(answer.awaited);
   const pending = answer.proposals.filter((it) => it.state === 'pending');
   const joins = answer.joins && nameOf(answer.joins);
@@ -90,12 +95,13 @@ function credit(answer: Answer): string {
   return answer.path === 'selection' && read > 1 ? w.selected(line, read) : line;
 }
 
-function Clock() {
-  const [seconds, setSeconds] = useState(0);
+function Clock({ since }: { since: number }) {
+  const [now, setNow] = useState(Date.now());
   useEffect(() => {
-    const timer = setInterval(() => setSeconds((before) => before + 1), 1000);
+    const timer = setInterval(() => setNow(Date.now()), 1000);
     return () => clearInterval(timer);
   }, []);
+  const seconds = Math.max(0, Math.floor((now - since) / 1000));
   return <span class="clock">{words.value.seconds(String(seconds))}</span>;
 }
 
@@ -176,7 +182,7 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   const w = words.value;
   const { answer, seconds = 0 } = turn;
   const again = (
-    <button class="quiet" onClick={() => void putAgain(turn, index)}>
+    <button class="quiet" onClick={once(() => putAgain(turn, index))}>
       {w.retry}
     </button>
   );
@@ -199,7 +205,9 @@ function End({ turn, index }: { turn: Turn; index: number }) {
   const reason = answer.reasonCoded ? say(answer.reasonCoded) : answer.reason;
   const sure = reason && answer.reasonCoded?.id === 'vote_sure' ? [reason] : [];
   const origin = turn.isImported ? w.fromFile : credit(answer);
-  const summary = w.clauses([turn.stopped ? stopped : origin, ...sure, secondsOf(seconds)]);
+  const model = turn.model ? [w.withModel(turn.model)] : [];
+  const outcome = turn.stopped ? stopped : origin;
+  const summary = w.clauses([outcome, ...model, ...sure, secondsOf(seconds)]);
   return (
     <footer class="end">
       {answer.proposals.length > 0 || reason ? (
@@ -215,7 +223,7 @@ function End({ turn, index }: { turn: Turn; index: number }) {
         {answer.text && <Copy text={report ? withSources(textOf(answer), report) : answer.text} />}
         {again}
         {answer.run && answer.text && !report && (
-          <Verdict key={answer.run} run={answer.run} isRight={turn.isRight} />
+          <Verdict key={answer.run} id={turn.id} run={answer.run} isRight={turn.isRight} />
         )}
       </div>
     </footer>
@@ -243,7 +251,7 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
   const reading = isWriting && !hasPartsAhead(answer.reading) ? undefined : answer.reading;
   return (
     <article class="turn">
-      <Question turn={turn} index={index} />
+      <Question key={turn.id} turn={turn} index={index} />
       {turn.refused?.length ? (
         <p class="left-out" role="note">
           {w.askedWithout(listed(turn.refused))}
@@ -288,21 +296,22 @@ export function TurnView({ turn, index, earlier }: { turn: Turn; index: number; 
             <span class="pulse" aria-hidden="true" />
             {doing(answer)}
           </p>
-          <Clock />
-          <button class="quiet" onClick={stop}>
+          <Clock since={turn.at} />
+          <button class="quiet" onClick={once(() => void stopTurn(current.value.id, turn))}>
             {w.stop}
           </button>
           {reading && <ProgressView progress={reading} />}
           {!answer.text && <Proposals answer={answer} />}
         </div>
       )}
+      <Versions turn={turn} />
       {isLast && hasEnded && hasUnread(turn) && (
-        <button onClick={() => void putAgain({ ...turn, readsAll: true }, index)}>
+        <button onClick={() => putAgain({ ...turn, readsAll: true }, index)}>
           {w.readTheRest}
         </button>
       )}
       {isLast && answer.remarks?.some((it) => it.id === 'second_result_differs') && (
-        <button onClick={() => void putAgain({ ...turn, settles: true }, index)}>{w.settle}</button>
+        <button onClick={() => putAgain({ ...turn, settles: true }, index)}>{w.settle}</button>
       )}
       {isLast && answer.report && <RerankerHint report={answer.report} />}
     </article>

@@ -1,13 +1,13 @@
 // Lets the user tell the node whether an answer was right.
 import { useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
-import { current, keepVerdict } from '../chats.ts';
+import { changeTurn, current } from '../chats.ts';
 import { Icon } from '../icons.tsx';
 import { words } from '../language.ts';
 import { judge } from '../node.ts';
 import { Alert } from '../saying.tsx';
 
-export function Verdict({ run, isRight }: { run: string; isRight?: boolean }) {
+export function Verdict({ id, run, isRight }: { id: string; run: string; isRight?: boolean }) {
   const w = words.value;
   const { attempt, failure } = useAttempt();
   // A click waits for the one before it, so that none is lost and the last one holds.
@@ -17,7 +17,7 @@ export function Verdict({ run, isRight }: { run: string; isRight?: boolean }) {
     const chat = current.value.id;
     setSent(false);
     await judge(run, verdict);
-    await keepVerdict(chat, run, verdict);
+    await changeTurn(chat, id, () => ({ isRight: verdict }));
     setSent(true);
   };
   const button = (name: 'right' | 'wrong', value: boolean) => (

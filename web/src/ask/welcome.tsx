@@ -46,7 +46,7 @@ export function Welcome() {
       <ul lang={isDemo ? 'en' : undefined}>
         {(isDemo ? w.demoExamples : suggestions(outlook)).map((example) => (
           <li key={example}>
-            <button onClick={() => void put({ question: example, pictures: [] })}>{example}</button>
+            <button onClick={() => put({ question: example, pictures: [] })}>{example}</button>
           </li>
         ))}
       </ul>

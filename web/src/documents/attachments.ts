@@ -22,8 +22,8 @@ export interface Attachment {
   refusal?: { cause: Cause; mayPass: boolean };
 }
 
-export const attachments = new PerChat<Attachment[]>([], (dropped) => {
-  for (const { abort } of dropped) abort.abort();
+export const attachments = new PerChat<Attachment[]>([], {
+  onDrop: (dropped) => dropped.forEach(({ abort }) => abort.abort()),
 });
 const isPending = ({ accepted, refusal }: Attachment) => !accepted && !refusal;
 export const isUploading = computed(() => attachments.value.some(isPending));

@@ -8,7 +8,7 @@ const store = createStore('murmur-files', 'files');
 /** The files that the browser had no room for. They last until the page is closed. */
 const inMemory = new Map<string, Blob>();
 
-/** Keeps a file's bytes. Requires that a stored chat names it, or another tab may delete them. */
+/** Keeps a file's bytes. Unless a chat names it, another tab may delete them. */
 export async function keep(id: string, bytes: Blob) {
   inMemory.set(id, bytes);
   try {

@@ -19,7 +19,7 @@ export function Missing({ files, index }: { files: ChatFile[]; index: number }) 
     try {
       const accepted: Accepted[] = [];
       for (const file of chosen) accepted.push(await offer(file.name, file));
-      if (current.value.id === chat) void putWith(accepted, index);
+      if (current.value.id === chat) putWith(accepted, index);
     } catch (error) {
       setCause(causeOf(error));
     }
