@@ -1,10 +1,10 @@
 // One batch: how far it is, which devices work on it, and what can be done with it.
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { useAttempt } from '../attempt.ts';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { Confirmed } from '../confirmed.tsx';
 import { nameOf } from '../devices/cluster.ts';
 import { Bar } from '../devices/skills.tsx';
 import { counted, percent, words } from '../language.ts';
-import { Alert, Why } from '../saying.tsx';
+import { Why } from '../saying.tsx';
 import {
   type BadLine,
   type Batch,
@@ -133,47 +133,6 @@ function Settings({ batch }: { batch: Batch }) {
       </dl>
       {task && <button onClick={() => reuse(task, models)}>{w.useAgain}</button>}
     </details>
-  );
-}
-
-interface ConfirmedProps {
-  label: string;
-  warning: string;
-  yes: string;
-  run: () => Promise<unknown>;
-}
-
-/** A button for a step that cannot be undone. It asks first, with the focus on "no". */
-function Confirmed({ label, warning, yes, run }: ConfirmedProps) {
-  const [stage, setStage] = useState<'shown' | 'asks' | 'declined'>('shown');
-  const { attempt, isBusy, failure } = useAttempt();
-  const focused = useRef<HTMLButtonElement>(null);
-  useLayoutEffect(() => {
-    if (stage !== 'shown') focused.current?.focus();
-  }, [stage]);
-  if (stage !== 'asks') {
-    return (
-      <button ref={focused} class="quiet" onClick={() => setStage('asks')}>
-        {label}
-      </button>
-    );
-  }
-  const decline = () => setStage('declined');
-  return (
-    <div
-      class="sure"
-      role="group"
-      aria-label={warning}
-      onKeyDown={({ key }) => key === 'Escape' && decline()}
-    >
-      {failure ? <Alert failure={failure} /> : <p>{warning}</p>}
-      <button class="main" aria-disabled={isBusy} onClick={() => isBusy || void attempt(run)}>
-        {yes}
-      </button>
-      <button ref={focused} onClick={decline}>
-        {words.value.keepIt}
-      </button>
-    </div>
   );
 }
 
