@@ -13,13 +13,21 @@ export function useKey(key: string) {
   location.reload();
 }
 
-/** Keeps the key that the address of a page on a phone has, and removes it from the address. */
-export function takeKeyFromAddress() {
+/**
+ * Keeps the key that the address of a page on a phone has, and removes it from the address.
+ * Returns whether there was one.
+ */
+export function takeKeyFromAddress(): boolean {
   const key = /^#key=(.+)$/.exec(location.hash)?.[1];
-  if (!key) return;
+  if (!key) return false;
   localStorage.setItem(keptKey, key);
   history.replaceState(null, '', location.pathname);
+  return true;
 }
+
+// A browser loads nothing for a link that differs from the shown address only after the #.
+addEventListener('hashchange', () => takeKeyFromAddress() && keyWanted.value && location.reload());
+addEventListener('storage', ({ key }) => key === keptKey && keyWanted.value && location.reload());
 
 /** Returns the error that a response's body describes. Asks for a key if the node wants one. */
 function refusal(status: number, body: unknown): NodeError {

@@ -6,7 +6,7 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { open, put, skip as noBrowser } from '../support/browser.mjs';
+import { browserIn, open, put, skip as noBrowser } from '../support/browser.mjs';
 import { eventually, memberNode, run, scratch, script, startNodeAt } from '../support/murmur.mjs';
 import { enterNamespaces, execute } from '../support/namespaces.mjs';
 
@@ -179,6 +179,31 @@ test('a phone moves its chats from an HTTP link', { skip: skip || noBrowser }, a
   await phone.getByText('Move or keep chats').click();
   await phone.getByLabel('Import chats').setInputFiles(await download.path());
   await phone.getByText('Chats imported: 1. Already here: 0.').waitFor();
+});
+
+test('a new link works in the open tabs of a phone', { skip: skip || noBrowser }, async (t) => {
+  const desk = await member(t, 'desk', scratch(t));
+  const browser = await browserIn(t, 'router', scratch(t));
+  const phone = await open(t, { url: await change(desk) }, { browser, ignoreHTTPSErrors: true });
+  const answers = async (page, question) => {
+    await put(page, question);
+    await page.locator('.turn', { hasText: question }).getByText('Yes.').first().waitFor();
+    assert.equal(new URL(page.url()).hash, '', 'the key is not left in the address');
+  };
+  await answers(phone, 'Is it Monday?');
+  const other = await phone.context().newPage();
+  await assert.rejects(other.goto(desk.url), /CONNECTION_REFUSED|UNREACHABLE|DISCONNECTED/);
+
+  // The tab has not noticed that its key has ended.
+  await phone.goto(await change(desk, '/renew'));
+  await answers(phone, 'Is it Tuesday?');
+
+  const newest = await change(desk, '/renew');
+  await Promise.all([phone.reload(), other.goto(new URL(newest).origin)]);
+  for (const page of [phone, other]) await page.locator('.key h2').waitFor();
+  await phone.goto(newest);
+  await other.locator('.line textarea').waitFor();
+  await answers(phone, 'Is it Wednesday?');
 });
 
 test('leaving the cluster ends it', { skip }, async (t) => {

@@ -1,5 +1,6 @@
 // Debian's Chromium, with the page of a node.
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { chromium } from 'playwright-core';
 import { atTheLatest, unlessStuck } from './patience.mjs';
@@ -29,10 +30,20 @@ function makePatient(object) {
   }
 }
 
+/** Starts a browser in a network namespace of `ip netns`, for open(). Ends it when `t` ends. */
+export async function browserIn(t, namespace, folder) {
+  const executablePath = join(folder, 'browser');
+  const text = `#!/bin/sh\nexec ip netns exec ${namespace} ${program} "$@"\n`;
+  writeFileSync(executablePath, text, { mode: 0o755 });
+  const other = await chromium.launch({ executablePath });
+  t.after(() => other.close());
+  return other;
+}
+
 /** Opens a node's page in a new browser profile. Tests look at `page.complaints`. */
-export async function open(t, node, options = {}) {
-  browser ??= await chromium.launch({ executablePath: program });
-  const context = await browser.newContext({ locale: 'en-GB', ...options });
+export async function open(t, node, { browser: other, ...options } = {}) {
+  if (!other) browser ??= await chromium.launch({ executablePath: program });
+  const context = await (other ?? browser).newContext({ locale: 'en-GB', ...options });
   t.after(() => context.close());
   const page = await context.newPage();
   page.setDefaultTimeout(atTheLatest(limitMs));
