@@ -44,6 +44,10 @@ std::string limit_flags(const NodeConfig& config) {
   return flags;
 }
 
+/// Returns the limit for lending that a part needs, in units of 100 MB. It is a tenth more, since
+/// the head's free memory varies.
+std::uint64_t lend_units(const models::Part& part) { return (part.lent_bytes / 90'000'000) + 1; }
+
 /// Returns the next typed line; an empty text if none comes in time.
 asio::awaitable<std::string> typed_within(asio::io_context& io, Duration time) {
   const auto patience = std::make_shared<asio::steady_timer>(io, time);
@@ -307,8 +311,7 @@ models::Arrangement Arranger::with_commands(models::Arrangement plan) {
       }
     }
     if (part.lent_bytes > member->second.lend_limit) {
-      // A tenth more, since the head's free memory varies.
-      flags += " --lend " + std::to_string((part.lent_bytes / 90'000'000) + 1) + "00M";
+      flags += " --lend " + std::to_string(lend_units(part)) + "00M";
     }
     part.command = flags.empty() ? "" : "murmur up" + flags;
   }
@@ -387,12 +390,30 @@ Result<void> Arranger::take(const http::ArrangeRequest& request, Purpose purpose
   if (!resumes && is_measuring()) { return Error{say("arrange_measuring")}; }
   const auto plan = resumes ? order.plan : planner(purpose, model).with(model, request.language);
   if (!plan) { return Error{say("arrange_impossible", request.model)}; }
-  if (request.is_first && host_.model.path()) {
-    host_.config.leaves_choice = true;
-    host_.keep_config();
+  if (request.takes_own_part) {
+    if (const Result<void> taken = take_own_part(*plan); !taken) { return taken; }
   }
+  if (request.is_first) { leave_choice(); }
   choose(*plan, request.language, !request.is_first);
   return {};
+}
+
+Result<void> Arranger::take_own_part(const models::Arrangement& plan) {
+  const auto part = std::ranges::find(plan.parts, host_.config.name, &models::Part::device);
+  if (part == plan.parts.end()) { return {}; }
+  const arranging::Member self = members().at(host_.config.name);
+  if (part->lent_bytes > self.lend_limit) {
+    const Result<void> lends = host_.lending.set_limit(lend_units(*part) * 100'000'000);
+    if (!lends) { return lends; }
+  }
+  if (self.needs_choice_for(*part)) { leave_choice(); }
+  return {};
+}
+
+void Arranger::leave_choice() {
+  if (!host_.model.path()) { return; }  // another server holds its model
+  host_.config.leaves_choice = true;
+  host_.keep_config();
 }
 
 asio::awaitable<std::optional<models::Arrangement>> Arranger::first_recommendation(

@@ -83,6 +83,9 @@ class Arranger {
   [[nodiscard]] models::Arrangement with_commands(models::Arrangement plan);
   [[nodiscard]] boost::asio::awaitable<void> answer(http::ArrangeRequest request,
                                                     http::OnArranged done);
+  /// Does what the owner's command would do for this device's part in a plan.
+  [[nodiscard]] Result<void> take_own_part(const models::Arrangement& plan);
+  void leave_choice();
   [[nodiscard]] Result<void> take(const http::ArrangeRequest& request, Purpose purpose);
   [[nodiscard]] boost::asio::awaitable<std::optional<models::Arrangement>> first_recommendation(
       Purpose purpose);

@@ -119,6 +119,8 @@ struct ArrangeRequest {
   bool is_first = false;
   std::string model = {};  ///< to apply; empty: only look
   bool cancels = false;    ///< the order that is under way
+  /// The owner agrees to this device's part: to leave its model to the cluster, and to lend.
+  bool takes_own_part = false;
 };
 using OnArranged = std::function<void(Result<std::string> json)>;
 
@@ -176,7 +178,7 @@ class DeviceService {
   }
 
   /// Takes a step: "create" a cluster, "search" for one, "join" the one with these digits, or go
-  /// "back". An empty one only looks.
+  /// "back". A member can "leave" its cluster, to choose again. An empty step only looks.
   [[nodiscard]] virtual Result<SetupView> set_up(const std::string& /*step*/,
                                                  const std::string& /*digits*/) {
     return SetupView{"none"};

@@ -298,9 +298,9 @@ void start_arranging(const Request& request, DeviceService& device,
   const bool is_post = request.method == "POST";
   const bool cancels = is_post && body.root()["cancel"].boolean().value_or(false);
   if (is_post && !cancels && !name) { return out->end(name.error()); }
-  const ArrangeRequest wish{query_value(request.query, "language"),
-                            query_value(request.query, "first") == "true",
-                            is_post && !cancels ? *name : "", cancels};
+  const ArrangeRequest wish{
+      query_value(request.query, "language"), query_value(request.query, "first") == "true",
+      is_post && !cancels ? *name : "", cancels, query_value(request.query, "own") == "true"};
   device.arrange(wish, answer_into(out, json_or_reason));
 }
 

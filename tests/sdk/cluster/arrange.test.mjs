@@ -258,3 +258,39 @@ test('on the page Enter takes it, and a new device brings a suggestion', { skip 
   await page.getByText(`murmur up --model ${small}`).first().waitFor({ timeout: slow });
   assert.equal((await health(laptop)).status, 'no_model');
 });
+
+test('a device takes its own part on its page, and only there', { skip }, async (t) => {
+  await hubWith(t, small);
+  const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'none', '--memory', '400M']);
+  const attic = await gossipNode(
+    t,
+    'attic',
+    ['join', desk.token],
+    ['--model', 'none', '--memory', '1M'],
+  );
+  await logged(desk, /attic/);
+  const arranging = async (node) => {
+    const page = await open(t, node);
+    await page.locator('nav a[href="#devices"]').click();
+    await page.getByRole('button', { name: 'Arrange' }).click();
+    await page.getByRole('button', { name: 'Take it' }).first().waitFor({ timeout: slow });
+    return page;
+  };
+  const lent = async (node) =>
+    (await (await fetch(`${node.url}/murmur/models`)).json()).lending.bytes;
+
+  const first = await arranging(desk);
+  await first.getByText('the cluster chooses the model of this device').first().waitFor();
+  assert.equal(await first.getByText('murmur up --model').count(), 0);
+  await first.getByRole('button', { name: 'Take it' }).first().click();
+  await first.getByText('attic needs its owner’s command').waitFor();
+  assert.equal(await first.getByText('desk needs its owner’s command').count(), 0);
+  assert.deepEqual([await lent(desk), await lent(attic)], [0, 0]);
+
+  const second = await arranging(attic);
+  await second.getByText('attic waits for you').waitFor();
+  await second.getByText('This device then lends about 0.').first().waitFor();
+  await second.getByRole('button', { name: 'Take it' }).first().click();
+  await runs(desk, small);
+  assert.ok((await lent(attic)) > 0);
+});

@@ -187,6 +187,27 @@ test('a link that waits for its network can be renewed for this one', { skip }, 
   await page.getByRole('img', { name: 'QR code' }).waitFor();
 });
 
+test('the arrangements are asked for again after an error', { skip }, async (t) => {
+  const { node, page } = await household(t, four);
+  const route = 'GET /murmur/arrangements';
+  const offering = (model) => () => {
+    const offers = [{ model, recommended: true, tokens_per_s: 8, page_s: 9, parts: [] }];
+    return [200, { offers, progress: [], own_models: [] }];
+  };
+  const failing = refusal(503, 'draining', 'it is busy');
+  node.routes[route] = failing;
+  await show(page, 'devices');
+  await page.getByRole('button', { name: 'Arrange' }).click();
+  const alert = page.locator('.arrange').getByRole('alert');
+  for (const model of ['first-model', 'second-model']) {
+    await alert.waitFor();
+    node.routes[route] = offering(model);
+    await page.getByText(`Recommended: ${model}`).waitFor();
+    assert.equal(await alert.count(), 0);
+    node.routes[route] = failing;
+  }
+});
+
 test('real devices are renamed, counted and judged', { skip }, async (t) => {
   const model = (name) => [
     '--script',

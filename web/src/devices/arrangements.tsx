@@ -7,13 +7,14 @@ import { gigabytes } from '../models/models.ts';
 import { change, look } from '../node.ts';
 import { Alert, say } from '../saying.tsx';
 import { seen } from '../visible.ts';
-import { nameOf } from './cluster.ts';
+import { devices, nameOf } from './cluster.ts';
 
 interface Part {
   device: string;
   roles: string[];
   model: string;
   guesser: string;
+  lent_bytes: number;
   while_asleep: string;
   command: string;
 }
@@ -33,6 +34,7 @@ interface Arrangement {
 interface Arrangements {
   measuring: boolean;
   present: Arrangement | null;
+  chosen: Arrangement | null;
   offers: Arrangement[];
   progress: { device: string; step: string; file: string; percent: number; error: string }[];
   reason_coded?: Coded;
@@ -40,6 +42,9 @@ interface Arrangements {
 }
 
 const wordsPerToken = 0.75;
+
+const isOwn = ({ device }: { device: string }) =>
+  devices.value.some((it) => it.isOwn && it.id === device);
 
 function Picture({ plan }: { plan: Arrangement }) {
   const w = words.value;
@@ -68,7 +73,14 @@ function Picture({ plan }: { plan: Arrangement }) {
             {plan.parts.length > 1 && part.while_asleep !== plan.model && (
               <p>{part.while_asleep ? w.whileAsleep(part.while_asleep) : w.noneWhileAsleep}</p>
             )}
-            {part.command && (
+            {part.command && isOwn(part) && (
+              <p>
+                {part.command.includes(' --model ') && w.takesOwnPart}{' '}
+                {part.command.includes(' --lend ') &&
+                  w.lendsOwnPart(w.size(gigabytes(part.lent_bytes)))}
+              </p>
+            )}
+            {part.command && !isOwn(part) && (
               <p>
                 {w.startItWith} <code>{part.command}</code>
               </p>
@@ -81,11 +93,14 @@ function Picture({ plan }: { plan: Arrangement }) {
 }
 
 function Progress({ steps }: { steps: Arrangements['progress'] }) {
+  const w = words.value;
   return (
     <div role="status">
       {steps.map(({ device, step, file, percent, error }) => (
         <p key={device}>
-          <b>{nameOf(device)}</b> {words.value.partSteps[step] ?? step} {file} {error}
+          <b>{nameOf(device)}</b>{' '}
+          {step === 'owner' && isOwn({ device }) ? w.waitsForYou : (w.partSteps[step] ?? step)}{' '}
+          {file} {error}
           {step === 'downloads' && <progress aria-label={file} max={100} value={percent} />}
         </p>
       ))}
@@ -98,7 +113,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   const w = words.value;
   // English may be only the page's default, so it leaves the language to the household.
   const language = spoken.value === 'en' ? '' : spoken.value;
-  const path = `/murmur/arrangements?language=${language}&first=${isFirst}` as const;
+  const path = `/murmur/arrangements?language=${language}&first=${isFirst}&own=true` as const;
   const [view, setView] = useState<Arrangements>();
   const [lost, setLost] = useState<Failure>();
   const { attempt, isBusy, failure } = useAttempt();
@@ -107,12 +122,15 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
     const shown = new AbortController();
     const follow = async () => {
       while (!shown.signal.aborted) {
-        setView((await look(path)) as Arrangements);
+        await look(path).then(
+          (found) => (setView(found as Arrangements), setLost(undefined)),
+          (error: unknown) => setLost(failureOf(error)),
+        );
         await new Promise((resolve) => setTimeout(resolve, 2000));
         await seen();
       }
     };
-    follow().catch((error: unknown) => setLost(failureOf(error)));
+    void follow();
     return () => shown.abort();
   }, [path]);
   const offers = view?.offers.filter((it) => it.recommended || !isFirst) ?? [];
@@ -127,10 +145,11 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
     const isInUse = hasTyped.current || document.activeElement?.matches('button, input, select');
     if (isFirst && !isInUse) button.current?.focus();
   }, [isFirst, offers.length]);
-  if (lost) return isFirst ? null : <Alert failure={lost} />;
+  if (lost && !view) return isFirst ? null : <Alert failure={lost} />;
   if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
   const send = (body: object) =>
     attempt(async () => setView((await change(path, body)) as Arrangements));
+  const { chosen } = view;
   const take = (model: string) => send({ model });
   const title = (plan: Arrangement, index: number) => {
     if (plan.recommended) return w.arrangedRecommended;
@@ -142,12 +161,20 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
       {view.progress.some((it) => it.step !== 'done') && (
         <>
           <Progress steps={view.progress} />
+          {chosen && view.progress.some((it) => isOwn(it) && it.step === 'owner') && (
+            <section class="card arrangements">
+              <Picture plan={chosen} />
+              <button disabled={isBusy} onClick={() => void take(chosen.model)}>
+                {w.takeArrangement}
+              </button>
+            </section>
+          )}
           <button disabled={isBusy} onClick={() => void send({ cancel: true })}>
             {w.cancelArrangement}
           </button>
         </>
       )}
-      <Alert failure={failure} />
+      <Alert failure={failure ?? lost} />
       {offers.length === 0 && <p>{w.nothingFits}</p>}
       <div class="cards arrangements">
         {view.present && !isFirst && (

@@ -15,8 +15,8 @@ const failure = signal<Failure | string | undefined>(undefined);
 /** Returns the pull that has just begun, once it has ended. */
 async function endOfPull(): Promise<Models['pull']> {
   for (;;) {
-    const { pull } = (await listModels()) as Models;
-    if (!pull?.running) return pull;
+    const news = (await listModels().catch(() => undefined)) as Models | undefined;
+    if (news && !news.pull?.running) return news.pull;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
 }
