@@ -349,10 +349,4 @@ void ClusterState::lose(std::string_view name, Sentence reason, std::vector<Peer
   out.push_back(PeerWent{std::string(name), std::move(reason)});
 }
 
-std::vector<std::string> ClusterState::names_away() const {
-  std::vector<std::string> names;
-  for (const auto& [name, record] : away_) { names.push_back(name); }
-  return names;
-}
-
 }  // namespace murmur::node

@@ -133,7 +133,6 @@ class ClusterState {
   /// Returns the last records of members that failed or left and have not come back. Unlike the
   /// list of members, it does not forget them after a while.
   [[nodiscard]] const std::map<std::string, membership::RecordPtr>& away() const { return away_; }
-  [[nodiscard]] std::vector<std::string> names_away() const;
   /// Returns the longest delay of a probe so far. A probe is late if this process did not get the
   /// processor in time.
   [[nodiscard]] Duration probe_late_max() const { return probe_late_max_; }

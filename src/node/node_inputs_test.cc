@@ -520,7 +520,7 @@ TEST_F(ClusterNodeTest, AMemberIsAwayUntilItComesBackEvenIfItIsForgotten) {
   gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
   wake_until(now_ + 60s);
   EXPECT_EQ(core_->cluster()->membership().find("cellar"), nullptr);
-  EXPECT_EQ(core_->cluster()->names_away(), std::vector<std::string>{"cellar"});
+  EXPECT_EQ(core_->cluster()->away().size(), 1U);
   EXPECT_EQ(core_->cluster()->away().at("cellar")->name, "cellar");
   meet("cellar", 2);
   EXPECT_TRUE(core_->cluster()->away().empty());

@@ -20,7 +20,7 @@ void hear(std::string_view datagram) {
   }
   const gossip::JoinToken token{*gossip::Key::from_bytes(std::string(32, 'k')), {}};
   crypto::RandomNonces nonces;
-  Admitter admitter("desk", nonces);
+  Admitter admitter([] { return "desk"; }, nonces);
   const std::string nonce(kPairingNonceBytes, 'n');
   Joiner joiner("pi", crypto::AgreementKey::from_secret(std::string(32, 's')), nonce);
   for (const Duration time : {0s, 2s, 4s}) {

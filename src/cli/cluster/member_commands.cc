@@ -1,4 +1,6 @@
 
+#include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -14,6 +16,7 @@
 #include "cli/terminal/output.h"
 #include "daemon/settings/data_folder.h"
 #include "platform/file.h"
+#include "platform/process.h"
 #include "server/admin/cluster_json.h"
 
 namespace murmur::cli {
@@ -159,6 +162,15 @@ Result<void, AskFailure> leave_node(const NodeAddress& node, int& signal) {
   return {};
 }
 
+/// Waits for the end of this user's node at a port, so that `murmur join` finds the port free.
+void wait_for_end(std::uint16_t port) {
+  for (const daemon::RunningNode& node : own_nodes()) {
+    if (node.stopping && node.url.ends_with(":" + std::to_string(port))) {
+      (void)platform::ends_within(node.pid, std::chrono::minutes(1));
+    }
+  }
+}
+
 /// Returns the running nodes that have this data folder; if it is empty, those that have any.
 std::vector<daemon::RunningNode> members_here(const std::string& folder) {
   std::vector<daemon::RunningNode> nodes = nodes_here();
@@ -239,6 +251,7 @@ int leave_command(const CommandLine& line) {
     Output(platform::kOutput)
         .write("the node at " + flags.url +
                " has left its cluster and is stopping; murmur join brings it back\n");
+    wait_for_end(node->endpoint.port);
     return kDone;
   }
   const Result<std::string> folder =

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "base/mime.h"
-#include "base/numbers.h"
 #include "cli/ask/node_request.h"
 #include "cli/command.h"
 #include "cli/models/find_model.h"
@@ -182,24 +181,20 @@ daemon::NodeConfig choosing_node(const daemon::NodeConfig& coming) {
   return config;
 }
 
-}  // namespace
-
-int open_command(const CommandLine& line) {
-  std::optional<std::uint16_t> port;  // of the page that is open
-  daemon::PageStart page;
-  // Each round is one node: after a choice comes the member, and after it has left, the choice.
-  for (;;) {
-    Result<daemon::NodeConfig, Stop> config = parse_open(line, in_figures(net::own_addresses()));
+/// Runs the nodes of `murmur open`, one after another: after a choice comes the member, and after
+/// its page has made it leave, the choice. `start` names the command that `line` was typed for.
+int run_for_page(const CommandLine& line, daemon::ClusterConfig::Start start,
+                 daemon::PageStart page = {}) {
+  for (bool has_chosen = false;; has_chosen = page.coming.has_value()) {
+    Result<daemon::NodeConfig, Stop> config =
+        parse_open(line, in_figures(net::own_addresses()), start);
     if (!config) { return report(config.error()); }
-    if (const auto url = port ? std::nullopt : running_page(*config)) {
+    if (const auto url = page.port ? std::nullopt : running_page(*config)) {
       return show_page(*url), kDone;
     }
-    config->port = port.value_or(config->port);
-    bool had_cluster = false;
-    page.on_listening = [&](const std::string& url) {
-      if (!port) { show_page(url); }
-      port = number_or<std::uint16_t>(url.substr(url.rfind(':') + 1), 0);
-      had_cluster = has_cluster(*config);
+    config->port = page.port.value_or(config->port);
+    page.on_listening = [is_open = page.port.has_value()](const std::string& url) {
+      if (!is_open) { show_page(url); }
     };
     if (page.token) {
       config->cluster.start = daemon::ClusterConfig::Start::Join;
@@ -208,13 +203,27 @@ int open_command(const CommandLine& line) {
       }
       config->cluster.token = std::exchange(page.token, {});
     }
-    const bool is_member = std::exchange(page.has_chosen, false) || has_cluster(*config);
+    const bool is_member = has_chosen || has_cluster(*config);
     page.coming = is_member ? std::nullopt : std::optional(*config);
+    page.goes_on = false;
     const int code = is_member ? run_in_place("open", *config, &page)
                                : daemon::run_node(choosing_node(*config), make_room, {}, &page);
-    const bool goes_on = is_member ? had_cluster && !has_cluster(*config) : page.has_chosen;
-    if (code != kDone || !goes_on) { return code; }
+    if (code != kDone || !page.goes_on) { return code; }
   }
+}
+
+/// Runs a member. If its page makes it leave, goes on as `murmur open` does.
+int run_member(const std::string& command, const CommandLine& line,
+               const daemon::NodeConfig& config) {
+  daemon::PageStart page;
+  const int code = run_in_place(command, config, &page);
+  return code == kDone && page.goes_on ? run_for_page(line, config.cluster.start, page) : code;
+}
+
+}  // namespace
+
+int open_command(const CommandLine& line) {
+  return run_for_page(line, daemon::ClusterConfig::Start::Up);
 }
 
 int serve_command(const CommandLine& line) {
@@ -227,7 +236,7 @@ int up_command(const CommandLine& line) {
   const std::vector<net::OwnAddress> addresses = net::own_addresses();
   Result<daemon::NodeConfig, Stop> config = parse_up(line, in_figures(addresses));
   if (!config) { return report(config.error()); }
-  return run_in_place("up", *std::move(config));
+  return run_member("up", line, *config);
 }
 
 int join_command(const CommandLine& line) {
@@ -250,7 +259,7 @@ int join_command(const CommandLine& line) {
   if (config->cluster.seeds.empty() && !config->cluster.is_for_loopback()) {
     config->cluster.seeds = daemon::browse_lan(kBrowseMax);
   }
-  return run_in_place("join", *std::move(config));
+  return run_member("join", line, *config);
 }
 
 }  // namespace murmur::cli

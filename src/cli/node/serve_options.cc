@@ -476,7 +476,8 @@ Result<daemon::NodeConfig, Stop> parse_node(
     const std::vector<std::string>& own_addresses,
     const std::optional<daemon::NodeConfig>& defaults = {}) {
   daemon::NodeConfig config = defaults.value_or(daemon::NodeConfig());
-  config.cluster.start = start;
+  const bool is_for_page = help.name == "open";
+  config.cluster.start = is_for_page ? daemon::ClusterConfig::Start::Up : start;
   Typed typed;
   Options options(help);
   add_place_flags(options, config, typed.port);
@@ -497,16 +498,16 @@ Result<daemon::NodeConfig, Stop> parse_node(
   }
   options.show_first({"--model", "--name", "--port", "--data", "--lend"});
 
-  const Result<Arguments, Stop> arguments = options.parse(line);
+  Result<Arguments, Stop> arguments = options.parse(line);
   if (!arguments) { return arguments.error(); }
+  if (start != config.cluster.start) { arguments->words.clear(); }  // an old join token
   const bool is_memory_given = config.memory_bytes.has_value();
   const auto last = recall_last_start(config);
   Result<void> good = keep_limits(options, last_limits(config, typed.cluster), config);
   if (!good) { return options.wrong_usage(good.error().message); }
   if (last && !defaults && (wants_any_model(config) || keeps_model(config, *last))) {
     // Parses again, so that flags override the settings of the last model.
-    return parse_node(help, start, line, own_addresses,
-                      defaults_after(*last, config, help.name == "open"));
+    return parse_node(help, start, line, own_addresses, defaults_after(*last, config, is_for_page));
   }
   if (defaults && wants_any_model(config)) { config.model_path = defaults->model_path; }
   if (const std::string late = last ? late_file(config, *last, typed.has_run_before) : "";
@@ -566,14 +567,15 @@ Result<daemon::NodeConfig, Stop> parse_up(const CommandLine& line,
 }
 
 Result<daemon::NodeConfig, Stop> parse_open(const CommandLine& line,
-                                            const std::vector<std::string>& own_addresses) {
+                                            const std::vector<std::string>& own_addresses,
+                                            daemon::ClusterConfig::Start typed_for) {
   const CommandHelp help{
       "open",
       "Starts this device's node unless it runs, and opens its page in the browser. There a new\n"
       "device makes a cluster or joins one, and gets a model. On Windows a double click does the\n"
       "same. The flags are those of murmur up.",
       "[FLAGS]", "murmur open"};
-  return parse_node(help, daemon::ClusterConfig::Start::Up, line, own_addresses);
+  return parse_node(help, typed_for, line, own_addresses);
 }
 
 Result<daemon::NodeConfig, Stop> parse_join(const CommandLine& line,

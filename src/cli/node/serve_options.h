@@ -23,7 +23,9 @@ namespace murmur::cli {
     const CommandLine& line, const std::vector<std::string>& own_addresses);
 
 /// Does the same for `murmur open`, which gives a device without a model none, for the page to ask.
+/// `typed_for` names the command whose flags `line` has; a join token among them is ignored.
 [[nodiscard]] Result<daemon::NodeConfig, Stop> parse_open(
-    const CommandLine& line, const std::vector<std::string>& own_addresses);
+    const CommandLine& line, const std::vector<std::string>& own_addresses,
+    daemon::ClusterConfig::Start typed_for);
 
 }  // namespace murmur::cli

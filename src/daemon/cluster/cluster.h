@@ -136,6 +136,8 @@ class Cluster {
   [[nodiscard]] AnswerCounts& answers() { return answers_; }
   /// Saves these counts if they have changed, unless it did so within `spacing` before `now`.
   void remember_answers(Instant now, Duration spacing = kAnswersSpacing);
+  /// Returns the name for people that the owner has chosen; empty: none.
+  [[nodiscard]] std::string display_name() const { return folder_.display_name(); }
   /// Saves the device's name for people; empty: the default.
   [[nodiscard]] Result<void> keep_display_name(const std::string& name);
   /// Returns the saved limit for lending; 0: the node lends nothing.

@@ -9,7 +9,9 @@
 #include "daemon/cluster/display_names.h"
 #include "daemon/cluster/member_views.h"
 #include "daemon/cluster/owner_limits.h"
+#include "daemon/settings/start.h"
 #include "net/crypto/aes_gcm.h"
+#include "net/crypto/identity.h"
 #include "net/endpoint.h"
 #include "net/pairing/messages.h"
 
@@ -29,7 +31,10 @@ ClusterAdmin::ClusterAdmin(CoreLoop& loop, Cluster& cluster, GossipLink& gossip)
       cluster_(cluster),
       gossip_(gossip) {
   if (cluster_.keyed()) {
-    join_requests_.emplace(loop_.executor(), loop_.name(), [this] { return cluster_.token(); });
+    const auto name = [this] {
+      return name_for_people(loop_.name(), cluster_.fingerprint(), cluster_.display_name());
+    };
+    join_requests_.emplace(loop_.executor(), name, [this] { return cluster_.token(); });
   }
 }
 
@@ -42,6 +47,7 @@ void ClusterAdmin::observe(const membership::Notice& news) {
                  [&](const membership::MemberChanged& changed) {
                    if (changed.what != membership::MemberChanged::What::Joined) { return; }
                    removed_.erase(changed.record->name);
+                   locked_out_.erase(changed.record->name);
                  },
                  [&](const membership::KeysListed& end) {
                    if (!on_listed_) { return; }
@@ -70,6 +76,7 @@ http::ClusterView ClusterAdmin::view() const {
   view.datagrams_dropped = traffic.dropped.total();
   list_members(loop_, cluster_.signatures(), removed_, view);
   settle_display_names(view);
+  list_absent(view);
   show_limits(loop_, view);
   gossip_.advise(view);
   cluster_.answers().fill(view);
@@ -81,6 +88,24 @@ http::ClusterView ClusterAdmin::view() const {
     }
   }
   return view;
+}
+
+std::vector<std::string> ClusterAdmin::absent_names() const {
+  std::vector<std::string> names;
+  for (const auto& [name, holder] : state().membership().names().holders()) {
+    const membership::Member* const member = state().membership().find(name);
+    if (member == nullptr || member->gone()) { names.push_back(name); }
+  }
+  return names;
+}
+
+void ClusterAdmin::list_absent(http::ClusterView& view) const {
+  for (const std::string& name : absent_names()) {
+    const std::string& key = state().membership().names().find(name)->key;
+    const std::string plain = name_for_people(name, crypto::fingerprint(key));
+    const bool is_taken = holder_of(view, plain, name) != nullptr;
+    view.absent.push_back({name, is_taken ? name : plain, locked_out_.contains(name)});
+  }
 }
 
 std::vector<Sentence> ClusterAdmin::troubles(std::size_t members) const {
@@ -136,12 +161,17 @@ void ClusterAdmin::replace_key(const std::string& removed, KeyDelivery::Done don
   if (is_changing_key()) { return done(Error{say("removal_under_way")}); }
   auto recipients = members_without(removed);
   if (!recipients) { return done(recipients.error()); }
-  std::vector<std::string> away = state().names_away();
+  std::vector<std::string> away = absent_names();
   std::erase(away, removed);
   http::NewKey order{removed, to_base64(crypto::random_key().bytes())};
   auto change_own = [this, order] { return change_key(order); };
-  auto finish = [away = std::move(away), done = std::move(done)](Result<http::KeyRotation> change) {
+  auto finish = [this, away, done = std::move(done)](Result<http::KeyRotation> change) {
     if (change) { change->away = away; }
+    if (change && change->steps.size() > 1) {
+      for (const std::string& failure : change->steps.back().failures) {
+        locked_out_.insert(failure.substr(0, failure.find(':')));
+      }
+    }
     done(std::move(change));
   };
   delivery_.emplace(loop_.executor(), std::move(order), *std::move(recipients),
@@ -222,6 +252,7 @@ Result<void> ClusterAdmin::change_key(const http::NewKey& order) {
   if (!key) { return key.error(); }
   if (auto replaced = cluster_.replace_keys(*key); !replaced) { return replaced; }
   gossip_.distrust_failed();
+  for (const std::string& name : absent_names()) { locked_out_.insert(name); }
   if (order.removed.empty()) {
     spdlog::info("the cluster has a new key now");
     cluster_.remember(state().membership());  // the change has cleared their addresses

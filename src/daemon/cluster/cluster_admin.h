@@ -56,6 +56,10 @@ class ClusterAdmin final : public http::ClusterService {
   /// Requires that the node has entered.
   [[nodiscard]] const node::ClusterState& state() const { return *loop_.core().cluster(); }
   [[nodiscard]] std::vector<Sentence> troubles(std::size_t members) const;
+  /// Returns the devices that still hold their names, but are gone.
+  [[nodiscard]] std::vector<std::string> absent_names() const;
+  /// Requires that the view has its members with their display names.
+  void list_absent(http::ClusterView& view) const;
   [[nodiscard]] bool is_changing_key() const { return delivery_ && delivery_->running(); }
   /// Returns the name of the member that the owner means, or why it cannot be removed now.
   [[nodiscard]] Result<std::string> member_to_remove(const std::string& text) const;
@@ -76,6 +80,7 @@ class ClusterAdmin final : public http::ClusterService {
   std::optional<JoinRequests> join_requests_;  // set in a cluster with a key, until the goodbye
   std::optional<KeyDelivery> delivery_;        // the last one
   std::set<std::string> removed_;              // members that have not come back
+  std::set<std::string> locked_out_;           // those that have missed a new key, likewise
   std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
   std::function<void()> on_left_;
   std::function<void(Result<http::KeyListing>)> on_listed_;  // set during list_keys()

@@ -12,7 +12,8 @@
 namespace murmur::daemon {
 namespace {
 
-/// Binds the digits to the key with which the node will sign, and takes the name that it will have.
+/// Binds the digits to the key with which the node will sign. Shows the device's name for people,
+/// unless its id may belong to another key: a member hands over only an id that its owner has seen.
 pairing::Joiner joiner_for(const NodeConfig& config) {
   crypto::AgreementKey key = crypto::AgreementKey::generate();
   std::string nonce(crypto::random_key().bytes().substr(0, pairing::kPairingNonceBytes));
@@ -20,8 +21,11 @@ pairing::Joiner joiner_for(const NodeConfig& config) {
   if (auto folder = DataFolder::open(config.cluster.data_folder)) {
     if (const Result<crypto::Identity> identity = folder->identity()) {
       nonce = pairing::nonce_for(key.public_key(), identity->public_key());
-      name = cluster_name(last_start_in(folder->path()).name,
-                          crypto::fingerprint(identity->public_key()));
+      const std::string fingerprint = crypto::fingerprint(identity->public_key());
+      name = cluster_name(last_start_in(folder->path()).name, fingerprint);
+      if (without_fingerprint(name, fingerprint) != name) {
+        name = name_for_people(name, fingerprint, folder->display_name());
+      }
     }
   }
   return {config.name.empty() ? name : config.name, std::move(key), std::move(nonce)};

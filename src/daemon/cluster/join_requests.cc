@@ -21,11 +21,11 @@ std::uint64_t period_now() {
 
 }  // namespace
 
-JoinRequests::JoinRequests(boost::asio::any_io_executor executor, const std::string& node,
+JoinRequests::JoinRequests(boost::asio::any_io_executor executor, std::function<std::string()> name,
                            std::function<gossip::JoinToken()> token)
     : executor_(std::move(executor)),
       token_(std::move(token)),
-      admitter_(node, nonces_) {}
+      admitter_(std::move(name), nonces_) {}
 
 void JoinRequests::listen(const std::vector<net::OwnAddress>& networks) {
   listeners_.clear();

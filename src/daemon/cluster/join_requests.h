@@ -20,8 +20,8 @@ namespace murmur::daemon {
 /// to admit it. One thread.
 class JoinRequests {
  public:
-  /// `node` is this node's name. `token` returns what an admitted device gets.
-  JoinRequests(boost::asio::any_io_executor executor, const std::string& node,
+  /// `name` returns this device's name for people, and `token` what an admitted device gets.
+  JoinRequests(boost::asio::any_io_executor executor, std::function<std::string()> name,
                std::function<gossip::JoinToken()> token);
 
   /// Listens on these networks alone. Where that fails, it logs the reason: devices can still join

@@ -6,14 +6,17 @@
 namespace murmur::daemon {
 
 PageSetup::PageSetup(boost::asio::any_io_executor executor, PageStart* start,
-                     std::function<void()> stop_node)
+                     std::function<void()> end_node)
     : executor_(std::move(executor)),
       start_(start),
-      stop_node_(std::move(stop_node)) {}
+      end_node_(std::move(end_node)) {}
 
 Result<http::SetupView> PageSetup::take(const std::string& step, const std::string& digits) {
+  if (start_ != nullptr && !start_->coming && step == "leave") { choose({}); }
+  if (start_ != nullptr && start_->goes_on) { return http::SetupView{"starting"}; }
   if (start_ == nullptr || !start_->coming) {
-    if (step.empty()) { return http::SetupView{start_ == nullptr ? "none" : "member"}; }
+    const bool is_for_page = start_ != nullptr && start_->on_listening;
+    if (step.empty()) { return http::SetupView{is_for_page ? "member" : "none"}; }
     return Error{"this node has nothing to choose; murmur open starts one that has"};
   }
   if (step == "create") {
@@ -30,7 +33,7 @@ Result<http::SetupView> PageSetup::take(const std::string& step, const std::stri
   } else if (!step.empty()) {
     return Error{"the step must be create, search, back, or join after search"};
   }
-  if (start_->has_chosen) { return http::SetupView{"starting"}; }
+  if (start_->goes_on) { return http::SetupView{"starting"}; }
   if (!search_) { return http::SetupView{"choosing"}; }
   http::SetupView view{
       .state = search_->is_in_vain() || search_->lacks_network() ? "unanswered" : "searching",
@@ -50,9 +53,9 @@ void PageSetup::look_for_admission() {
 }
 
 void PageSetup::choose(std::optional<gossip::JoinToken> token) {
-  if (std::exchange(start_->has_chosen, true)) { return; }
+  if (std::exchange(start_->goes_on, true)) { return; }
   start_->token = std::move(token);
-  boost::asio::post(executor_, stop_node_);
+  boost::asio::post(executor_, end_node_);
 }
 
 }  // namespace murmur::daemon

@@ -140,6 +140,7 @@ class NodeProcess {
     for (const auto& warning : warnings(config_, plan_.access)) { spdlog::warn("{}", warning); }
     const auto file = cluster_ == nullptr ? phone_file_at(config_.port) : cluster_->phone_file();
     device_.phone().resume(file, server_->port());
+    if (page_ != nullptr) { page_->port = server_->port(); }
     wait_for_signal();
     tasks_.spawn(watch_power());
     tasks_.spawn(tend_states());
@@ -505,7 +506,7 @@ class NodeProcess {
     named_.refresh(false, [] {});
     jobs_.start();
     std::printf("listening on %s\n", url().c_str());
-    if (page_ != nullptr) {
+    if (page_ != nullptr && page_->on_listening) {
       page_->on_listening(url());
     } else if (platform::is_terminal(platform::kOutput)) {
       std::puts("open this address in a browser to ask");
@@ -581,6 +582,7 @@ class NodeProcess {
   }
 
   void on_signal() {
+    if (page_ != nullptr) { page_->goes_on = false; }
     // The second signal: running requests fail, and the engine dies with this process.
     if (stopping_) { return bound_stop(0s); }
     jobs_.stop();
@@ -593,6 +595,13 @@ class NodeProcess {
     }
     wait_for_signal();
     begin_stop();
+  }
+
+  void end_for_page() {
+    if (cluster_ == nullptr) { return begin_stop(); }
+    driver_.admin().leave([](const Result<void>& left) {
+      if (!left) { spdlog::error("{}", left.error().message); }
+    });
   }
 
   /// Runs once; also after the owner made the node leave.
@@ -650,8 +659,8 @@ class NodeProcess {
   StartPlan plan_;
   Cluster* cluster_;
   MakeRoom make_room_;
-  PageStart* page_;  // null: the node was not started for the page
-  PageSetup setup_{io_.get_executor(), page_, [this] { begin_stop(); }};
+  PageStart* page_;  // null: no other node can follow this one
+  PageSetup setup_{io_.get_executor(), page_, [this] { end_for_page(); }};
   net::TaskGroup tasks_;
   NodeDriver driver_;
   std::optional<NodeLending> lending_;   // set in a cluster; outlives the model's leases

@@ -92,6 +92,11 @@ std::string_view without_fingerprint(std::string_view name, std::string_view fin
   return has_it ? name.substr(0, name.size() - suffix.size()) : name;
 }
 
+std::string name_for_people(std::string_view name, std::string_view fingerprint,
+                            std::string_view chosen) {
+  return std::string(chosen.empty() ? without_fingerprint(name, fingerprint) : chosen);
+}
+
 Result<StartPlan> plan_start(const NodeConfig& config) {
   const std::array sources{&config.model_path, &config.script_path, &config.engine_url};
   const auto is_given = [](const std::string* source) { return !source->empty(); };

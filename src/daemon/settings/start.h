@@ -41,6 +41,9 @@ inline constexpr NodeId kSelf{1};
 /// Returns the default name in a cluster, where names must be unique: that of the last start if
 /// there was one, else the host name and the beginning of the fingerprint.
 [[nodiscard]] std::string cluster_name(const std::string& last_name, std::string_view fingerprint);
+/// Returns the name that an owner has `chosen`, or else without_fingerprint().
+[[nodiscard]] std::string name_for_people(std::string_view name, std::string_view fingerprint,
+                                          std::string_view chosen = {});
 /// Returns a member's name without the digits that cluster_name() adds, if it ends with them.
 [[nodiscard]] std::string_view without_fingerprint(std::string_view name,
                                                    std::string_view fingerprint);

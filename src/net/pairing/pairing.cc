@@ -30,8 +30,8 @@ crypto::AgreementKey key_for(const std::string& salt, const gossip::Key& cluster
 
 }  // namespace
 
-Admitter::Admitter(const std::string& member, gossip::NonceSource& nonces)
-    : member_(clear_name(member)),
+Admitter::Admitter(std::function<std::string()> name, gossip::NonceSource& nonces)
+    : name_(std::move(name)),
       nonces_(nonces) {}
 
 std::optional<std::string> Admitter::hear(Instant now, std::uint64_t period,
@@ -74,7 +74,7 @@ Admitter::Device* Admitter::add(const std::string& commitment, std::uint64_t per
   crypto::AgreementKey key = key_for(salt, cluster);
   Offer offer{commitment, key.public_key(),
               crypto::derived(cluster.bytes(), salt, "murmur pairing nonce", kPairingNonceBytes),
-              member_};
+              clear_name(name_())};
   devices_.push_back({commitment, Instant(), std::move(key), std::move(offer)});
   return &devices_.back();
 }

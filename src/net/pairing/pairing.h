@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -41,8 +42,8 @@ class Admitter {
   /// Answers change with this period, so that guesses cannot be collected for longer.
   static constexpr std::chrono::minutes kPeriod{10};
 
-  /// `member` is this member's name. `nonces` must outlive it.
-  Admitter(const std::string& member, gossip::NonceSource& nonces);
+  /// `name` returns what a new device shows of this member. `nonces` must outlive it.
+  Admitter(std::function<std::string()> name, gossip::NonceSource& nonces);
 
   /// Returns the datagram to answer with, if any. `token` is what an admitted device gets; it must
   /// hold the cluster's primary key. `period` counts the periods since 1970, equally for all
@@ -80,7 +81,7 @@ class Admitter {
                                       const gossip::JoinToken& token);
   [[nodiscard]] static bool waits(Instant now, const Device& device);
 
-  std::string member_;
+  std::function<std::string()> name_;
   gossip::NonceSource& nonces_;
   std::vector<Device> devices_;
 };

@@ -19,7 +19,7 @@ Instant at(Duration since_start) { return Instant(since_start); }
 /// A member of a cluster, and the token that it gives to new devices.
 struct TestMember {
   TestMember(const std::string& name, const gossip::Key& key)
-      : admitter(name, nonces),
+      : admitter([name] { return name; }, nonces),
         token{key, {*gossip::Endpoint::from_bytes(std::string("\x0a\x00\x00\x07", 4), 7946)}} {}
 
   crypto::RandomNonces nonces;

@@ -111,6 +111,12 @@ constexpr auto kJoinRequest = [](auto& request, const auto& member) {
   member("digits", request.digits);
 };
 
+constexpr auto kAbsent = [](auto& device, const auto& member) {
+  member("name", device.name);
+  member("display_name", device.display_name);
+  member("locked_out", device.locked_out);
+};
+
 constexpr auto kCluster = [](auto& view, const auto& member) {
   member("self", view.self);
   member("gossips", view.gossips);
@@ -130,6 +136,7 @@ constexpr auto kCluster = [](auto& view, const auto& member) {
   member("own_work_only", view.own_work_only);
   member("restricts_prompts", view.restricts_prompts);
   member("share_with", view.share_with);
+  member("absent", view.absent, kAbsent);
 };
 
 constexpr auto kKey = [](auto& key, const auto& member) {
@@ -253,7 +260,8 @@ ClusterView steady(const ClusterView& view) {
           .answers = view.answers,
           .own_work_only = view.own_work_only,
           .restricts_prompts = view.restricts_prompts,
-          .share_with = view.share_with};
+          .share_with = view.share_with,
+          .absent = view.absent};
 }
 
 }  // namespace

@@ -48,7 +48,8 @@ ClusterView two_members() {
                       {.name = "agent", .state = "left"}},
           .missed_key_change = true,
           .troubles = {"UDP does not get through"},
-          .answers = 4};
+          .answers = 4,
+          .absent = {{"pi-879f", "pi", true}}};
 }
 
 TEST(ClusterJson, ReadsANodesAnswer) {

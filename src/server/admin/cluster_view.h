@@ -126,6 +126,15 @@ struct JoinRequestView {
   friend bool operator==(const JoinRequestView&, const JoinRequestView&) = default;
 };
 
+/// A device of the cluster that is off or out of reach, so that it would miss a new key.
+struct AbsentView {
+  std::string name;
+  std::string display_name;
+  bool locked_out = false;  ///< it has missed one since this node started
+
+  friend bool operator==(const AbsentView&, const AbsentView&) = default;
+};
+
 /// The cluster as one node sees it.
 struct ClusterView {
   std::string self;
@@ -147,6 +156,7 @@ struct ClusterView {
   bool own_work_only = false;     ///< this node takes no work of others
   bool restricts_prompts = false;  ///< only the devices in `share_with` may see this node's prompts
   std::vector<std::string> share_with = {};
+  std::vector<AbsentView> absent = {};  ///< also those that went before this node started
 
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };

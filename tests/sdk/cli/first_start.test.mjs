@@ -58,6 +58,7 @@ test('a device that has made a cluster can choose again', { skip }, async (t) =>
   await atModels(page);
   await page.locator('nav a[href="#devices"]').click();
   await page.getByRole('button', { name: '改為加入另一個叢集' }).click();
+  await page.getByRole('button', { name: '是，離開這個叢集' }).click();
   await page.getByRole('button', { name: '加入它的叢集' }).waitFor();
 });
 

@@ -1,14 +1,11 @@
 // One device: what it is, what it does now, and what it has done.
-import { signal } from '@preact/signals';
-import { useState } from 'preact/hooks';
-import { useAttempt } from '../attempt.ts';
+import { Confirmed } from '../confirmed.tsx';
 import { Icon } from '../icons.tsx';
-import { percent, words } from '../language.ts';
+import { listed, percent, words } from '../language.ts';
 import { gigabytes } from '../models/models.ts';
 import { Plan } from '../models/plan.tsx';
 import { change, isLocal } from '../node.ts';
-import { Alert } from '../saying.tsx';
-import { allAnswers, gossips, nameOf, ownName } from './cluster.ts';
+import { absent, allAnswers, gossips, nameOf, ownName } from './cluster.ts';
 import { type Device, isHere } from './device.ts';
 import { Help } from './help.tsx';
 import { Name } from './name.tsx';
@@ -17,34 +14,19 @@ import { Bar, Skills } from './skills.tsx';
 /** A device's work for the question that is being answered. */
 export type Activity = 'reads' | 'writes';
 
-/** Members that missed the last removal, because they were off or did not answer. */
-export const leftBehind = signal<string[]>([]);
-
 /** Removes a device from the cluster, once that was confirmed. */
 function Remove({ device: { id, name } }: { device: Device }) {
   const w = words.value;
-  const [asks, setAsks] = useState(false);
-  const { attempt, failure } = useAttempt();
-  if (!asks) {
-    return (
-      <button class="quiet" aria-label={w.removeDevice(name)} onClick={() => setAsks(true)}>
-        {w.removeIt}
-      </button>
-    );
-  }
-  const remove = async () => {
-    const result = await change('/murmur/remove', { member: id });
-    const { away, failures } = result as { away: string[]; failures: string[] };
-    leftBehind.value = [...away, ...failures.map((it) => it.split(':')[0]!)];
-  };
+  const others = absent.value.filter((it) => it.name !== id && !it.locked_out);
+  const names = listed(others.map((it) => nameOf(it.name)));
   return (
-    <div class="sure">
-      {failure ? <Alert failure={failure} /> : <p>{w.removesForGood}</p>}
-      <button class="main" onClick={() => void attempt(remove)}>
-        {w.removeDevice(name)}
-      </button>
-      <button onClick={() => setAsks(false)}>{w.cancel}</button>
-    </div>
+    <Confirmed
+      label={w.removeIt}
+      name={w.removeDevice(name)}
+      warning={names ? `${w.removesForGood} ${w.locksOut(names)}` : w.removesForGood}
+      yes={w.removeDevice(name)}
+      run={() => change('/murmur/remove', { member: id })}
+    />
   );
 }
 

@@ -47,11 +47,20 @@ export interface JoinRequest {
   digits: string;
 }
 
+/** A device that is off or out of reach, so that it would miss a new key of the cluster. */
+interface Absent {
+  name: string;
+  display_name: string;
+  /** It has missed one. */
+  locked_out: boolean;
+}
+
 interface Cluster {
   gossips: boolean;
   join_requests: JoinRequest[];
   members: Member[];
   away?: Member[];
+  absent?: Absent[];
   gone: string[];
   answers?: number;
   troubles: string[];
@@ -72,6 +81,7 @@ const members = signal(new Map<string, Member>());
 const away = signal<Member[]>([]);
 /** Names that were just given. Another member takes some seconds to report its new one. */
 const newNames = signal(new Map<string, { display_name: string; named: boolean }>());
+export const absent = signal<Absent[]>([]);
 export const gossips = signal(true);
 export const joinRequests = signal<JoinRequest[]>([]);
 export const troubles = signal<Coded[]>([]);
@@ -165,7 +175,12 @@ export const dependsOn = computed(() => {
 });
 
 /** As JSON, so that views that show only names are not drawn again at each change of a load. */
-const namesJson = computed(() => JSON.stringify(devices.value.map((it) => [it.id, it.name])));
+const namesJson = computed(() =>
+  JSON.stringify([
+    ...absent.value.map((it) => [it.name, it.display_name]),
+    ...devices.value.map((it) => [it.id, it.name]),
+  ]),
+);
 const names = computed(() => new Map(JSON.parse(namesJson.value) as [string, string][]));
 
 /** Returns the name for people of a member. One that is not known keeps its name in the API. */
@@ -201,6 +216,7 @@ function take(name: string, data: string, isFirst: boolean) {
     members.value = next;
     gossips.value = news.gossips;
     away.value = news.away ?? [];
+    absent.value = news.absent ?? [];
     allAnswers.value = news.answers ?? 0;
     troubles.value = paired(news.troubles, news.troubles_coded);
     joinRequests.value = news.join_requests;

@@ -3,11 +3,11 @@ import { listed, words } from '../language.ts';
 import { isLocal } from '../node.ts';
 import { say } from '../saying.tsx';
 import { Arrange } from './arrangements.tsx';
-import { type Activity, Card, leftBehind } from './card.tsx';
-import { devices, gossips, nameOf, troubles } from './cluster.ts';
+import { type Activity, Card } from './card.tsx';
+import { absent, devices, gossips, nameOf, troubles } from './cluster.ts';
 import { isHere } from './device.ts';
 import { Phone } from './phone.tsx';
-import { ChooseAgain, setup } from './setup.tsx';
+import { ChooseAgain } from './setup.tsx';
 
 /** Returns what the devices do for the newest question of the chat that is shown. */
 function activities(): Map<string, Activity> {
@@ -17,10 +17,15 @@ function activities(): Map<string, Activity> {
   return new Map(pending.map((it) => [it.node, it.text ? 'writes' : 'reads']));
 }
 
+const curedByJoining = ['key_changed', 'own_name_refused'];
+
 export function DevicesView() {
   const w = words.value;
   const all = devices.value;
   const active = activities();
+  const lockedOut = absent.value.filter((it) => it.locked_out).map((it) => nameOf(it.name));
+  const isShutOut = troubles.value.some(({ id }) => curedByJoining.includes(id ?? ''));
+  const mayLeave = isLocal && gossips.value;
   return (
     <main class="devices" tabIndex={0}>
       <h2>
@@ -32,9 +37,10 @@ export function DevicesView() {
           {say(trouble)}
         </p>
       ))}
-      {leftBehind.value.length > 0 && (
+      {mayLeave && isShutOut && <ChooseAgain label={w.joinAgain} />}
+      {lockedOut.length > 0 && (
         <p role="status" class="notice">
-          {w.joinsAgain(listed(leftBehind.value.map(nameOf)))}
+          {w.joinsAgain(listed(lockedOut))}
         </p>
       )}
       <ul class="cards">
@@ -48,7 +54,9 @@ export function DevicesView() {
           <h3>{w.moreDevices}</h3>
           <p>{gossips.value ? w.addDevice : w.noCluster}</p>
           <code>{gossips.value ? 'murmur join' : 'murmur up'}</code>
-          {setup.value.state === 'member' && all.length === 1 && <ChooseAgain />}
+          {mayLeave && !isShutOut && all.filter(isHere).length === 1 && (
+            <ChooseAgain label={w.joinInstead} />
+          )}
         </section>
         {isLocal && <Phone />}
       </div>

@@ -1,6 +1,7 @@
 // Gives a new device its cluster, without a terminal. The node starts again after the choice.
 import { signal } from '@preact/signals';
 import { useAttempt } from '../attempt.ts';
+import { Confirmed } from '../confirmed.tsx';
 import { listed, words } from '../language.ts';
 import { change, isLocal, setupState } from '../node.ts';
 import { Alert } from '../saying.tsx';
@@ -17,25 +18,23 @@ interface SetupView {
   found?: FoundCluster[];
 }
 
-export const setup = signal<SetupView>({ state: 'none' });
+const setup = signal<SetupView>({ state: 'none' });
 /** How many questions in a row the node has not answered. */
 const silences = signal(0);
 export const isSettingUp = (): boolean => !['none', 'member'].includes(setup.value.state);
 
 /** Asks for the node's state, and goes on asking until the device is a member. */
-export async function followSetup(hasLeft = false): Promise<void> {
-  let isOldNode = hasLeft;
+export async function followSetup(): Promise<void> {
   while (isLocal) {
     const wasSettingUp = isSettingUp();
     // There is no answer while the node starts again.
     const view = (await setupState().catch(() => undefined)) as SetupView | undefined;
     silences.value = view ? 0 : silences.value + 1;
-    isOldNode &&= view?.state === 'member';
-    if (view?.state === 'member' && wasSettingUp && !isOldNode) {
+    if (view?.state === 'member' && wasSettingUp) {
       location.hash = '#models';
       return location.reload();
     }
-    if (view && !isOldNode) setup.value = view;
+    if (view) setup.value = view;
     if (!isSettingUp()) return;
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
@@ -100,18 +99,14 @@ export function Setup() {
   );
 }
 
-/** For a device that has made a cluster of its own, but was meant to join one. */
-export function ChooseAgain() {
-  const { attempt, failure } = useAttempt();
+/** Offers to leave the cluster, and then leads to the choice of a new device. */
+export function ChooseAgain({ label }: { label: string }) {
+  const w = words.value;
   const leave = async () => {
-    await change('/murmur/leave', {});
-    setup.value = { state: 'starting' };
-    await followSetup(true);
+    setup.value = (await change('/murmur/setup', { step: 'leave' })) as SetupView;
+    await followSetup();
   };
   return (
-    <p>
-      <button onClick={() => void attempt(leave)}>{words.value.joinInstead}</button>
-      <Alert failure={failure} />
-    </p>
+    <Confirmed label={label} look="plain" warning={w.leavesCluster} yes={w.leaveIt} run={leave} />
   );
 }

@@ -28,6 +28,11 @@ export const en = {
   furtherDevice: 'Murmur already runs on another of my devices.',
   joinCluster: 'Join its cluster',
   joinInstead: 'Join another cluster instead',
+  joinAgain: 'Join again',
+  leaveIt: 'Yes, leave this cluster',
+  leavesCluster:
+    'This device leaves its cluster, deletes the cluster’s key and ends its link for phones. It ' +
+    'can return only if another device lets it in. Your chats here and your models stay.',
   searching: 'Looking for your cluster on this network…',
   nobodyAnswers:
     'No device answers yet. One must run Murmur on the same network, ' +
@@ -50,7 +55,10 @@ export const en = {
   removeIt: 'Remove',
   removeDevice: (name: string) => `Remove ${name}`,
   joinsAgain: (names: string) =>
-    `${names} did not get the cluster's new key. To come back: murmur leave, then murmur join.`,
+    `${names} did not get the cluster's new key. To come back, press “Join again” on the page ` +
+    'there, or type murmur leave and then murmur join.',
+  locksOut: (names: string) =>
+    `Devices that are switched off now are locked out too, and must join again: ${names}.`,
   removesForGood: 'It can return only if somebody lets it in again.',
   noCluster: 'This node is not in a cluster. To let others join, start it with:',
 
@@ -180,6 +188,11 @@ export const hant: typeof en = {
   furtherDevice: '我的另一台裝置已經在執行 Murmur。',
   joinCluster: '加入它的叢集',
   joinInstead: '改為加入另一個叢集',
+  joinAgain: '重新加入',
+  leaveIt: '是，離開這個叢集',
+  leavesCluster:
+    '這台裝置會離開叢集、刪除叢集的金鑰，手機連結也會失效。要有另一台裝置同意，它才能回來。' +
+    '你在這裡的對話和模型都會保留。',
   searching: '正在這個網路上尋找你的叢集…',
   nobodyAnswers: '還沒有裝置回應。同一個網路上必須有裝置在執行 Murmur，而且兩邊的防火牆都要允許它。',
   compareDigits: (name) => `請在另一台裝置上開啟頁面。那裡會顯示 ${name} 想要加入，以及六位數字。`,
@@ -199,7 +212,9 @@ export const hant: typeof en = {
   removeIt: '移除',
   removeDevice: (name) => `移除 ${name}`,
   joinsAgain: (names) =>
-    `${names} 沒有收到叢集的新金鑰。要回來，請先執行 murmur leave，再執行 murmur join。`,
+    `${names} 沒有收到叢集的新金鑰。要回來，請在那裡的頁面按「重新加入」，` +
+    '或先執行 murmur leave，再執行 murmur join。',
+  locksOut: (names) => `目前關機的裝置也會被擋在外面：${names}。請先開機，或之後讓它們重新加入。`,
   removesForGood: '移除後，要有人再次同意，它才能回來。',
   noCluster: '這個節點不在叢集中。要讓其他裝置加入，請改用這個指令啟動它：',
 
@@ -314,6 +329,11 @@ export const hans: typeof en = {
   furtherDevice: '我的另一台设备已经在运行 Murmur。',
   joinCluster: '加入它的集群',
   joinInstead: '改为加入另一个集群',
+  joinAgain: '重新加入',
+  leaveIt: '是，离开这个集群',
+  leavesCluster:
+    '这台设备会离开集群、删除集群的密钥，手机链接也会失效。要有另一台设备同意，它才能回来。' +
+    '你在这里的对话和模型都会保留。',
   searching: '正在这个网络上查找你的集群…',
   nobodyAnswers: '还没有设备响应。同一个网络上必须有设备在运行 Murmur，而且两边的防火墙都要允许它。',
   compareDigits: (name) => `请在另一台设备上打开页面。那里会显示 ${name} 想要加入，以及六位数字。`,
@@ -333,7 +353,9 @@ export const hans: typeof en = {
   removeIt: '移除',
   removeDevice: (name) => `移除 ${name}`,
   joinsAgain: (names) =>
-    `${names} 没有收到集群的新密钥。要回来，请先运行 murmur leave，再运行 murmur join。`,
+    `${names} 没有收到集群的新密钥。要回来，请在那里的页面按“重新加入”，` +
+    '或先运行 murmur leave，再运行 murmur join。',
+  locksOut: (names) => `目前关机的设备也会被挡在外面：${names}。请先开机，或之后让它们重新加入。`,
   removesForGood: '移除后，要有人再次同意，它才能回来。',
   noCluster: '这个节点不在集群中。要让其他设备加入，请改用这个命令启动它：',
 
