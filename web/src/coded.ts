@@ -64,6 +64,8 @@ export interface Wording {
   /** These stand between the items of a list, and between its whole sentences. */
   comma: string;
   semicolon: string;
+  /** Whether the node's own text serves for a code without a template. */
+  isEnglish?: boolean;
   /** Returns the name for people of a member. */
   nameOf: (node: string) => string;
 }
@@ -83,17 +85,17 @@ const isMember = (name: string) =>
   ['node', 'writer', 'successor', 'head', 'members', 'devices', 'lenders'].includes(name);
 
 /** Returns the node's English, with the names for people of its members. */
-function renamed({ id: code, values = {}, text }: Coded, nameOf: Wording['nameOf']): string {
+function renamed({ id: code, values = {}, text }: Coded, wording: Wording): string {
   let result = text;
   for (const [name, value] of Object.entries(values)) {
     for (const it of [value].flat() as (string | number | Coded)[]) {
       if (typeof it === 'object' && it) {
-        result = result.replace(it.text, () => renamed(it, nameOf));
+        result = result.replace(it.text, () => worded(it, wording));
       } else if (typeof it === 'string' && isMember(name) && !aboutNames.includes(code ?? '')) {
         const word = `(^|\\s)${String(it).replace(/\W/g, '\\$&')}(?![\\w-])`;
         result = result.replace(
           new RegExp(word),
-          (_, before: string) => before + nameOf(String(it)),
+          (_, before: string) => before + wording.nameOf(String(it)),
         );
       }
     }
@@ -102,7 +104,7 @@ function renamed({ id: code, values = {}, text }: Coded, nameOf: Wording['nameOf
 }
 
 /** Returns whether there is a template for the sentence, with a value for each of its places. */
-export function hasWords(
+function hasWords(
   { id: code, values = {} }: Coded,
   { templates }: Pick<Wording, 'templates'>,
 ): boolean {
@@ -113,9 +115,46 @@ export function hasWords(
   );
 }
 
+/** Returns whether it is the address of a member or an engine, and not a host's name. */
+const isAddress = (value?: Value) =>
+  typeof value === 'string' && /^https?:\/\/([\d.]+|\[.*\]|localhost)([:/]|$)/.test(value);
+/** Finds an address, a route or a field's name. */
+const technical = /(\d+\.){3}\d+|\[[\da-f:]+\]|localhost|\/(v1|murmur)\/\w|(^|[\s"])[a-z]+_[a-z]+/;
+/** The names of the values that may hold the words of an engine, a library or the system. */
+const quoted = ['cause', 'detail', 'exit', 'output', 'reason', 'text'];
+
+/** Returns whether a text without a code is meant for programmers, or in another language. */
+const isRaw = (text: Value | undefined, { isEnglish }: Wording) =>
+  typeof text === 'string' && (technical.test(text) || (!isEnglish && /[a-z]{3}/.test(text)));
+
+/** Returns the parts of a sentence that are not fit for the user. */
+export function rawParts(coded: Coded, wording: Wording): string[] {
+  if (!coded.id || !(wording.isEnglish || hasWords(coded, wording)))
+    return isRaw(coded.text, wording) ? [coded.text] : [];
+  return Object.entries(coded.values ?? {}).flatMap(([name, value]) =>
+    ([value].flat() as (string | number | Coded)[]).flatMap((it) => {
+      if (typeof it === 'object') return rawParts(it, wording);
+      if (name === 'subject') return isAddress(it) ? [String(it)] : [];
+      return quoted.includes(name) && isRaw(it, wording) ? [String(it)] : [];
+    }),
+  );
+}
+
+/** Returns the half of a sentence that can stand alone, if its other half is raw. */
+function betterHalf({ id, values = {} }: Coded, wording: Wording): Coded | undefined {
+  const { subject, text, detail } = values;
+  if (id === 'about' && isAddress(subject))
+    return typeof text === 'string' ? { id: null, text } : (text as Coded);
+  const [main, addition] = id === 'about' ? [subject, text] : [text, detail];
+  const isJoined = (id === 'about' || id === 'with_detail') && typeof main === 'object';
+  return isJoined && isRaw(addition, wording) ? (main as Coded) : undefined;
+}
+
 /** Returns the sentence by its template, or else the node's own English. */
 export function worded(coded: Coded, wording: Wording): string {
-  if (!hasWords(coded, wording)) return renamed(coded, wording.nameOf);
+  const half = betterHalf(coded, wording);
+  if (half) return worded(half, wording);
+  if (!hasWords(coded, wording)) return renamed(coded, wording);
   const written = (name: string, value: Value): string => {
     if (Array.isArray(value)) {
       const areSentences = name === 'outcomes' || name === 'answers';

@@ -1,25 +1,27 @@
 // Puts the node's sentences and errors into the user's language.
-import { type Coded, type Failure, hasWords, worded } from './coded.ts';
+import { type Coded, type Failure, rawParts, worded } from './coded.ts';
 import { nameOf } from './devices/cluster.ts';
 import { language, words } from './language.ts';
 import { wordings } from './words/wordings.ts';
 
-export const say = (coded: Coded) => worded(coded, { ...wordings[language.value], nameOf });
+const wording = () => ({ ...wordings[language.value], nameOf });
+export const say = (coded: Coded) => worded(coded, wording());
 
 /**
- * Says why a request failed. If the page has words only for the general code, the node's English
- * message can be unfolded, because it may name the cure.
+ * Says why a request failed. Addresses, names of the API and untranslated text stay in the node's
+ * own message, which can be unfolded, because it may name the cure.
  */
 export function Why({ failure }: { failure: Failure }) {
   const w = words.value;
-  const { message, status = 0, code = '', coded } = failure;
+  const { message, status = 0, code = '' } = failure;
   if (!message) return <>{status >= 400 ? w.failed(status) : w.unreachable}</>;
-  const isEnglish = language.value === 'en';
-  if (coded && (isEnglish || hasWords(coded, wordings[language.value]))) return <>{say(coded)}</>;
-  if (isEnglish) return <>{message}</>;
+  const coded = failure.coded ?? { id: null, text: message };
+  const text = say(coded);
+  const raw = rawParts(coded, wording());
+  if (raw.length === 0) return <>{text}</>;
   return (
     <>
-      {w.errors[code] ?? w.failed(status)}
+      {raw.some((it) => text.includes(it)) ? (w.errors[code] ?? w.failed(status)) : text}
       <details class="own-words">
         <summary>{w.ownWords}</summary>
         <span lang="en">{message}</span>

@@ -27,7 +27,15 @@ const placesOf = (template) => [...template.matchAll(/\{(\w+)\}/g)].map((it) => 
 
 test('every code of the node has every language, with its values', { skip }, async () => {
   const { en, ...others } = (await pageModule('words/wordings.ts')).wordings;
-  const leftOut = { in_api_words: 'words', peer_refused: 'failure' };
+  const leftOut = {
+    in_api_words: 'words',
+    peer_refused: 'failure',
+    not_this_machine: 'path',
+    document_not_found: 'id',
+    engine_ended: 'exit',
+    engine_killed: 'exit',
+    file_reader_ended: 'exit',
+  };
   for (const [language, { templates }] of Object.entries(others)) {
     assert.deepEqual(
       [...wordings.keys()].filter((code) => !templates[code]),

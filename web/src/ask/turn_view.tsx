@@ -122,7 +122,11 @@ function ProposalCard({ proposal, answer }: { proposal: Proposal; answer: Answer
         )}
       </h4>
       <p tabIndex={0}>{text || '…'}</p>
-      {detail && <p class="failure">{say(detail)}</p>}
+      {detail && (
+        <div class="failure">
+          <Why failure={{ message: detail.text, coded: detail }} />
+        </div>
+      )}
       {tokens !== undefined && (
         <footer>
           {w.clauses([w.tokens(tokens), ...(seconds === undefined ? [] : [secondsOf(seconds)])])}

@@ -4,8 +4,12 @@ export const en = {
   failed: (status: number) =>
     `The node could not do this${status >= 400 ? ` (status ${status})` : ''}.`,
   ownWords: 'The node’s own words',
-  /** By `error.code`. Empty, because the node's own message is English and says more. */
-  errors: {} as Record<string, string>,
+  /** By `error.code`. Few, because the node's own message is English and mostly says more. */
+  errors: {
+    engine_failed: 'The model has failed. Try again.',
+    engine_unavailable: 'The model cannot be used now. Try again later, or choose another one.',
+    no_proposals: 'No device gave a usable answer. Try again.',
+  } as Record<string, string>,
 };
 
 export const hant: typeof en = {

@@ -23,6 +23,17 @@ const english = {
   member_said: '{node} said “{answer}”',
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
   better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',
+  // The node's English for these has names of the API, or flags.
+  outcome_too_long: 'had too little room',
+  outcome_peer_failed: 'failed',
+  outcome_engine_failed: 'had a failure of its model',
+  peer_refused: '{cause}',
+  in_api_words: '{cause}',
+  context_exceeded: 'the conversation has {tokens} tokens, but the model’s context holds {context}',
+  no_such_model: 'no device has that model now; choose another one: {models}',
+  not_this_machine: 'this works only on the node’s own machine',
+  key_required: 'this node requires a key',
+  document_not_found: 'the node no longer has this document; attach it again',
 };
 
 const chinese = (name: 'hant' | 'hans') => ({
@@ -41,7 +52,7 @@ const chinese = (name: 'hant' | 'hans') => ({
 });
 
 export const wordings = {
-  en: { templates: english, comma: ', ', semicolon: '; ' },
+  en: { templates: english, comma: ', ', semicolon: '; ', isEnglish: true },
   'zh-Hant': chinese('hant'),
   'zh-Hans': chinese('hans'),
 };

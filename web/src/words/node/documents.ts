@@ -111,13 +111,13 @@ export const hant = {
   not_arrived_whole: '沒有完整送達',
   file_too_slow: '需要超過 {seconds} 秒才能讀取；請分割它，或等裝置比較空閒時再試',
   file_reader_ended:
-    '無法讀取，因為讀取程式結束了（{exit}）；它可能已損壞，請重新匯出或改用其他格式',
+    '無法讀取，因為讀取程式結束了；它可能已損壞，請重新匯出或改用其他格式',
   file_must_wait: '必須等待，因為節點正在讀取太多其他檔案；請過一分鐘再試',
   file_not_now: '目前無法讀取（{cause}）；請過一分鐘再試',
   files_too_long:
     '加上 {file} 之後，檔案共約 {tokens} 個詞元，但一個請求最多只能有 {tokens_max} 個；請減少檔案',
   too_many_files: '等待讀取的檔案太多了；請重試',
-  document_not_found: '節點沒有文件 {id}：文件只保存在記憶體中，最舊的會讓位給新的；請重新附加',
+  document_not_found: '節點已經沒有這份文件：文件只保存在記憶體中，最舊的會讓位給新的；請重新附加',
   table_rows: '資料列',
   table_count: '列數',
   table_distinct: '{column} 的不同值個數',
@@ -341,13 +341,13 @@ export const hans: typeof hant = {
   not_arrived_whole: '没有完整送达',
   file_too_slow: '需要超过 {seconds} 秒才能读取；请分割它，或等设备比较空闲时再试',
   file_reader_ended:
-    '无法读取，因为读取程序结束了（{exit}）；它可能已损坏，请重新导出或改用其他格式',
+    '无法读取，因为读取程序结束了；它可能已损坏，请重新导出或改用其他格式',
   file_must_wait: '必须等待，因为节点正在读取太多其他文件；请过一分钟再试',
   file_not_now: '目前无法读取（{cause}）；请过一分钟再试',
   files_too_long:
     '加上 {file} 之后，文件共约 {tokens} 个词元，但一个请求最多只能有 {tokens_max} 个；请减少文件',
   too_many_files: '等待读取的文件太多了；请重试',
-  document_not_found: '节点没有文档 {id}：文档只保存在内存中，最旧的会让位给新的；请重新附加',
+  document_not_found: '节点已经没有这份文档：文档只保存在内存中，最旧的会让位给新的；请重新附加',
   table_rows: '数据行',
   table_count: '行数',
   table_distinct: '{column} 的不同值个数',
