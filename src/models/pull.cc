@@ -77,7 +77,7 @@ class Pull {
 
   [[nodiscard]] Result<Pulled> run();
   /// Implements download_size(), for the model that the request names.
-  [[nodiscard]] std::optional<std::uint64_t> size_of(const KnownModel& model);
+  [[nodiscard]] Result<std::uint64_t, TransferError> size_of(const KnownModel& model);
 
  private:
   [[nodiscard]] Result<Pulled> pull_from(const FileReference& wanted);
@@ -147,6 +147,7 @@ class Pull {
   PullProgress progress_;              // without the file that is being loaded
   const PartFile* part_ = nullptr;     // that file
   const FilePull* loading_ = nullptr;  // its download from the hub
+  std::uint64_t received_at_trouble_ = 0;
   bool stopped_ = false;
 };
 
@@ -162,7 +163,8 @@ Result<Pulled> Pull::run() {
   return pulled;
 }
 
-std::optional<std::uint64_t> Pull::size_of(const KnownModel& model) {
+Result<std::uint64_t, TransferError> Pull::size_of(const KnownModel& model) {
+  TransferError error;
   for (const std::string_view repo : {model.repo, model.weights}) {
     if (repo.empty()) { break; }
     hub_lacks_model_ = false;
@@ -171,9 +173,10 @@ std::optional<std::uint64_t> Pull::size_of(const KnownModel& model) {
     hub_deadline_ = Clock::now() + kQuickAnswer;
     const auto planned = listed ? plan(wanted, *listed) : listed.error();
     if (planned) { return planned->bytes().value_or(model.download_bytes()); }
-    if (!hub_lacks_model_) { return std::nullopt; }
+    error = {.message = planned.error().message, .is_refusal = hub_lacks_model_};
+    if (!error.is_refusal) { break; }
   }
-  return 0;
+  return error;
 }
 
 Result<Pulled> Pull::pull_from(const FileReference& wanted) {
@@ -327,7 +330,12 @@ Result<Pulled> Pull::carry_out(PullPlan plan) {
   if (!*lock) { return Error{say("pulled_elsewhere", name)}; }
   adopt_own_files(plan);
   if (auto other = conflict(store_, plan)) { return *std::move(other); }
-  if (is_there(store_, plan)) { return Pulled{*store_.find(name)->manifest, true}; }
+  if (is_there(store_, plan)) {
+    const StoredModel stored = *store_.find(name);
+    if (engine::check_gguf(stored.path)) { return Pulled{*stored.manifest, true}; }
+    // It is damaged although it has the right size.
+    if (const auto removed = store_.remove(name); !removed) { return removed.error(); }
+  }
   progress_ = {.files = plan.files.size(), .whole = plan.bytes(), .converts = plan.converts()};
   pulling_ = plan.manifest;
   if (!report_progress()) { return Error{"stopped"}; }  // its size is told before it begins
@@ -372,7 +380,7 @@ Result<Listing> Pull::quick_listing(const std::string& repo) {
   const bool is_late = Clock::now() > *std::exchange(hub_deadline_, std::nullopt);
   if (!error) { return read_listing(hub_, repo, json); }
   if (!is_late) { return Error{error->message}; }
-  return Error{origin_of(hub_.endpoint) + ": no answer within " + seconds_text(kQuickAnswer)};
+  return Error{say("about", origin_of(hub_.endpoint), say("no_response"))};
 }
 
 std::optional<TransferError> Pull::ask_for_listing(const std::string& repo, std::string& json,
@@ -582,6 +590,7 @@ Result<void> Pull::with_retries(const Attempt& attempt) {
   for (;;) {
     const std::uint64_t before = client_.received();
     const std::optional<TransferError> error = attempt();
+    progress_.trouble = {};
     if (!error) { return {}; }
     if (stopped_) { return Error{"stopped"}; }
     hub_lacks_model_ = hub_lacks_model_ || error->is_refusal;
@@ -590,6 +599,8 @@ Result<void> Pull::with_retries(const Attempt& attempt) {
     const auto wait = retry_policy.after_failure(error->asked);
     if (!wait) { return Error{say("pull_given_up", error->message, retry_policy.failures())}; }
     callbacks_.say(error->message + "; trying again in " + seconds_text(*wait));
+    progress_.trouble = error->message;
+    received_at_trouble_ = client_.received();
     if (!pause(*wait)) { return Error{"stopped"}; }
   }
 }
@@ -604,6 +615,7 @@ bool Pull::pause(Duration time) {
 }
 
 bool Pull::report_progress() {
+  if (client_.received() > received_at_trouble_) { progress_.trouble = {}; }
   PullProgress now = progress_;
   now.received = client_.received() + members_.received();
   if (part_ != nullptr) {
@@ -638,7 +650,8 @@ StoredModel with_access(StoredModel model, const Hub& hub, Store store) {
   return model;
 }
 
-std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub, Store store) {
+Result<std::uint64_t, TransferError> download_size(const KnownModel& model, const Hub& hub,
+                                                   Store store) {
   const PullRequest request{.retries = 0};
   const PullCallbacks callbacks{[](const std::string&) {},
                                 [](const PullProgress&) { return true; }};

@@ -11,6 +11,7 @@
 #include "models/names.h"
 #include "models/pull_progress.h"
 #include "models/store.h"
+#include "models/transfer_error.h"
 
 namespace murmur::models {
 
@@ -46,10 +47,9 @@ struct Pulled {
 [[nodiscard]] Result<Pulled> pull(const PullRequest& request, const Hub& hub, Store store,
                                   const PullCallbacks& callbacks);
 
-/// Asks the hub how many bytes a pull of this model would download. Returns 0 if the hub refuses
-/// it, and nothing if there is no answer within seconds.
-[[nodiscard]] std::optional<std::uint64_t> download_size(const KnownModel& model, const Hub& hub,
-                                                         Store store);
+/// Asks the hub how many bytes a pull of this model would download. Waits only some seconds.
+[[nodiscard]] Result<std::uint64_t, TransferError> download_size(const KnownModel& model,
+                                                                 const Hub& hub, Store store);
 
 /// Returns the model with Manifest::is_public, which it also stores. If the manifest does not say,
 /// asks the source without any secret, for two seconds at most. It stays missing without an answer.

@@ -6,6 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "base/say.h"
+
 namespace murmur::models {
 
 /// The state of a pull.
@@ -20,6 +22,7 @@ struct PullProgress {
   std::string from = {};               ///< the member that sends the file; empty: none does
   double share = 0;                    ///< of Converting or Quantising, from 0 to 1
   bool converts = false;               ///< the files are weights, from which a smaller one is made
+  Sentence trouble = {};               ///< why the last try failed; empty once bytes come again
 };
 
 /// Is told the state of a pull. Returning false stops the pull.

@@ -108,15 +108,22 @@ const KnownModel* first_unasked(const Store& store, const std::vector<std::strin
   return nullptr;
 }
 
-bool ask_hub(const Store& store, const KnownModel& model) {
+HubReply ask_hub(const Store& store, const KnownModel& model) {
   const std::vector names{std::string(model.name)};
   const Result<Hub> hub = find_hub(process_environment);
-  if (hub && first_unasked(store, names) != nullptr) {
-    if (const auto bytes = download_size(model, *hub, store)) {
-      note_supply(store, *hub, model.name, *bytes);
-    }
+  if (!hub) { return {false, hub.error().message}; }
+  if (first_unasked(store, names) == nullptr) { return {true}; }
+  const auto bytes = download_size(model, *hub, store);
+  if (bytes || bytes.error().is_refusal) {
+    note_supply(store, *hub, model.name, bytes ? *bytes : 0);
   }
-  return first_unasked(store, names) == nullptr;
+  return {first_unasked(store, names) == nullptr, bytes ? Sentence() : bytes.error().message};
+}
+
+void forget_refusals(const Store& store) {
+  if (std::ranges::any_of(answers_of(store), [](auto& it) { return it.second.bytes == 0; })) {
+    platform::remove_file(store.path_of("hub"));
+  }
 }
 
 }  // namespace murmur::models

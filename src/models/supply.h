@@ -30,8 +30,15 @@ void note_supply(const Store& store, const Hub& hub, std::string_view model, std
 [[nodiscard]] const KnownModel* first_unasked(const Store& store,
                                               const std::vector<std::string>& models);
 
-/// Asks the hub, and notes its answer. Blocks for some seconds at most. Returns false if there was
-/// no answer, or it could not be noted.
-[[nodiscard]] bool ask_hub(const Store& store, const KnownModel& model);
+struct HubReply {
+  bool is_noted = false;  ///< false: there was no answer, or it could not be stored
+  Sentence trouble = {};  ///< why the hub does not give the model; empty: it does
+};
+
+/// Asks the hub, and notes its answer. Blocks for some seconds at most.
+[[nodiscard]] HubReply ask_hub(const Store& store, const KnownModel& model);
+
+/// Forgets all answers if one is a refusal, so that the hub is asked again.
+void forget_refusals(const Store& store);
 
 }  // namespace murmur::models

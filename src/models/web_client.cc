@@ -172,7 +172,9 @@ TransferError WebClient::error_of(CURLcode code, const std::string& url) const {
     case CURLE_PARTIAL_FILE:
     case CURLE_RECV_ERROR:
     case CURLE_SEND_ERROR: {
-      const Sentence what = is_connected ? say("transfer_broke_off") : say("cannot_connect");
+      const Sentence lost =
+          code == CURLE_OPERATION_TIMEDOUT ? say("silence") : say("transfer_broke_off");
+      const Sentence what = is_connected ? lost : say("cannot_connect");
       return {at_server(say("with_detail", what, why)), is_temporary, {}};
     }
     case CURLE_PEER_FAILED_VERIFICATION: return {at_server(certificate_error(curl_.get()))};

@@ -83,9 +83,12 @@ std::string arrangements_text(const daemon::ArrangementsView& view) {
     if (offer.is_recommended && !view.reason.empty()) { text += printable(view.reason) + "\n"; }
   }
   if (!view.own_models.empty()) { text += "\n" + daemon::own_models_text(view.own_models, false); }
+  if (!view.hub_error.empty()) {
+    return text + "\nThe hub gives no model: " + printable(view.hub_error) + "\n";
+  }
   return text +
          (view.offers.empty()
-              ? "\nNo model fits these devices; free some memory or disk, or try another hub.\n"
+              ? "\nNo model fits these devices; free some memory or disk.\n"
               : "\nSpeeds are predicted. To choose: murmur arrange best, or a model's name\n");
 }
 

@@ -112,7 +112,7 @@ http::ModelsView rated_models(CommandContext& command, const std::string& data_f
     const auto plan = models::Planner({own}, models::obtainable_models(store, own.stored))
                           .recommend(user_language());
     const auto* const model = plan ? models::first_unasked(store, plan->parts[0].files) : nullptr;
-    asks = model != nullptr && models::ask_hub(store, *model);
+    asks = model != nullptr && models::ask_hub(store, *model).is_noted;
   }
   return daemon::ModelList(*folder).view(room);
 }

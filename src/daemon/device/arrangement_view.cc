@@ -60,6 +60,7 @@ constexpr auto kProgressMembers = [](auto& progress, const auto& member) {
   member("file", progress.file);
   member("percent", progress.percent);
   member("error", progress.error);
+  member("file_bytes", progress.bytes);  // in a report, "bytes" is the device's memory
 };
 
 constexpr auto kOwnModelMembers = [](auto& own, const auto& member) {
@@ -79,6 +80,7 @@ constexpr auto kArrangementsMembers = [](auto& view, const auto& member) {
   member("progress", view.progress, kProgressMembers);
   member("reason", view.reason);
   member("own_models", view.own_models, kOwnModelMembers);
+  member("hub_error", view.hub_error);
 };
 
 constexpr auto kOrderMembers = [](auto& order, const auto& member) {
@@ -223,8 +225,12 @@ boost::json::object report_answer(const HousemateReport& report) {
 }
 
 HousemateReport read_report(const boost::json::object& answer) {
-  auto report =
-      members_from_json<HousemateReport>(boost::json::serialize(answer), kHousemateMembers);
+  const std::string json = boost::json::serialize(answer);
+  auto report = members_from_json<HousemateReport>(json, kHousemateMembers);
+  if (answer.contains("error_coded")) {
+    openai::JsonReader reader(json, {.values = 100'000});
+    report.progress.error = openai::read_sentence(reader.root()["error_coded"]);
+  }
   std::erase_if(report.facts.own_models, [](const models::KnownModel& it) {
     constexpr std::uint32_t kLayersMax = 512;
     return it.dimensions.layers > kLayersMax || it.dimensions.read_share <= 0 ||

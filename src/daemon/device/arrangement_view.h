@@ -48,6 +48,7 @@ struct ArrangementsView {
   std::vector<Progress> progress = {};             ///< of that
   Sentence reason = {};                            ///< why the next better model is not recommended
   std::vector<OwnModelView> own_models = {};
+  Sentence hub_error = {};  ///< why the hub leaves no offer, or cannot confirm any
 };
 
 [[nodiscard]] std::string to_json(const ArrangementsView& view);

@@ -60,7 +60,7 @@ asio::awaitable<std::string> typed_within(asio::io_context& io, Duration time) {
   co_return typed.data();
 }
 
-asio::awaitable<bool> hub_answers(models::Store store, const models::KnownModel* model) {
+asio::awaitable<models::HubReply> hub_reply(models::Store store, const models::KnownModel* model) {
   co_return models::ask_hub(store, *model);
 }
 
@@ -276,9 +276,10 @@ asio::awaitable<void> Arranger::confirm_offers(Purpose purpose, std::string lang
     }
     const models::KnownModel* const model = models::first_unasked(store_, files);
     if (model == nullptr) { co_return; }
-    auto asking = hub_answers(store_, model);
-    const bool answers = co_await asio::co_spawn(helper_, std::move(asking), asio::use_awaitable);
-    if (!answers) { ask_hub_at_ = host_.driver.loop().now() + 60s; }
+    auto asking = hub_reply(store_, model);
+    const auto reply = co_await asio::co_spawn(helper_, std::move(asking), asio::use_awaitable);
+    hub_trouble_ = reply.trouble;
+    if (!reply.is_noted) { ask_hub_at_ = host_.driver.loop().now() + 60s; }
   }
 }
 
@@ -332,6 +333,9 @@ ArrangementsView Arranger::view(Purpose purpose, const std::string& languages) {
   const models::Planner possible = planner(purpose);
   view.offers = possible.offer(languages);
   view.reason = possible.why_not_better(languages);
+  if (view.offers.empty() || host_.driver.loop().now() < ask_hub_at_) {
+    view.hub_error = hub_trouble_;
+  }
   for (models::Arrangement& it : view.offers) {
     if (purpose == Purpose::Offer) { it = with_commands(it); }
   }
@@ -355,6 +359,11 @@ asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArr
     request.language = household_languages(request.language);
   }
   if (request.model.empty() && !request.cancels) {
+    // Refusals outlast the node, but their cause does not.
+    const bool lacks_cause =
+        hub_trouble_.empty() && !is_measuring() && planner(purpose).offer(request.language).empty();
+    if (request.retries || lacks_cause) { models::forget_refusals(store_); }
+    if (request.retries) { ask_hub_at_ = {}; }
     co_await confirm_offers(purpose, request.language, false);
   } else {
     if (const Result<void> taken = take(request, purpose); !taken) {
@@ -676,7 +685,9 @@ arranging::Situation Arranger::situation() const {
   }
   if (const auto pull = host_.pulls.view(); pull && pull->running) {
     it.download = {.file = pull->model,
-                   .percent = 100 * pull->done / std::max(pull->whole, pull->done + 1)};
+                   .percent = 100 * pull->done / std::max(pull->whole, pull->done + 1),
+                   .error = pull->trouble,
+                   .bytes = pull->whole};
   }
   if (const std::optional<split::Placement> placed = host_.model.placement().placement) {
     it.stands_on.emplace();
@@ -719,6 +730,7 @@ void Arranger::end_download() {
   if (store_.find(file)) { outcome = Complete; }
   follower_.downloaded(host_.driver.loop().now(), outcome, pull.error);
   // The hub may list a file and then refuse it.
+  if (models::is_refused(store_, file)) { hub_trouble_ = pull.error; }
   const Order& order = follower_.order();
   must_choose_ = host_.config.has_no_model && host_.config.leaves_choice && outcome != Stopped &&
                  order.plan.is_recommended && !order.is_named && models::is_refused(store_, file);

@@ -108,6 +108,7 @@ class Arranger {
   std::string kept_record_;
   std::string logged_progress_;
   Instant ask_hub_at_;        // a silent one is left alone for a while
+  Sentence hub_trouble_;      // at the last question to it
   bool must_choose_ = false;  // its owner has just left the choice to the cluster
   bool nothing_fits_ = false;
   bool is_asking_ = false;  // at the terminal, until the node has started

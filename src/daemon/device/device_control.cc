@@ -71,6 +71,7 @@ std::vector<http::ModelView> DeviceControl::list_helpers(bool embed) {
     has_known = has_known || is_known(model, known);
     const std::uint64_t memory = model.bytes + kRerankerBufferBytes;
     views.push_back({model.name, model.bytes, memory, true, is_same_file(model.path, used)});
+    views.back().removable = true;
   }
   if (!has_known) {
     views.push_back({std::string(known.name), known.file_bytes, models::kKnownRerankerBytes});
@@ -111,6 +112,7 @@ http::ModelsView DeviceControl::models() {
   view.pull = pulls_.view();
   view.measuring = measuring;
   view.waits = used && used->empty() ? say("no_model") : own_.placement().waits;
+  if (const Sentence fault = own_.fault(); !fault.empty()) { view.waits = fault; }
   if (lending_ != nullptr) { view.lending = own_lending_view(lending_->status()); }
   for (http::ModelView& model : view.models) {
     if (model.in_use) { show_own_model(model); }
@@ -164,6 +166,26 @@ void DeviceControl::use_model(const std::string& name, std::function<void(Result
   if (arranger_ != nullptr) { arranger_->take_choice_back(); }
   if (*path == *now) { return done({}); }
   process_.use_model(*path, std::move(done));
+}
+
+void DeviceControl::remove_model(const std::string& name, std::function<void(Result<void>)> done) {
+  const auto model = models::Store(folder_).find(name);
+  if (!model) { return done(Error{say("model_not_here", name)}); }
+  if (!own_.has_file(model->path)) { return done(remove_files(model->name)); }
+  if (arranger_ != nullptr) { arranger_->take_choice_back(); }
+  process_.use_model("", [this, stored = model->name, done](const Result<void>& unloaded) {
+    done(unloaded ? remove_files(stored) : unloaded);
+  });
+}
+
+Result<void> DeviceControl::remove_files(const std::string& name) {
+  models::Store store(folder_);
+  const auto lock = store.lock(name);
+  if (!lock) { return lock.error(); }
+  if (!*lock) { return Error{say("pulled_elsewhere", name)}; }
+  forget_view();
+  const Result<std::uint64_t> removed = store.remove(name);
+  return removed ? Result<void>() : removed.error();
 }
 
 void DeviceControl::widen_context(std::uint32_t tokens, bool is_for_member,

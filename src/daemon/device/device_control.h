@@ -55,6 +55,7 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] std::string pulls_folder() const override { return folder_; }
   void stop_pull() override { pulls_.stop(); }
   void use_model(const std::string& name, std::function<void(Result<void>)> done) override;
+  void remove_model(const std::string& name, std::function<void(Result<void>)> done) override;
   [[nodiscard]] Result<void> lend(std::uint64_t bytes) override;
   void widen_context(std::uint32_t tokens, bool is_for_member,
                      std::function<void(Result<void>)> done) override;
@@ -87,6 +88,7 @@ class DeviceControl final : public http::DeviceService {
   [[nodiscard]] std::vector<http::ModelView> list_helpers(bool embed);  ///< or rerank
   /// Returns the file of a model on this device that can chat.
   [[nodiscard]] Result<std::string> path_of(const std::string& name) const;
+  [[nodiscard]] Result<void> remove_files(const std::string& name);
   [[nodiscard]] ModelRoom room();
   void show_own_model(http::ModelView& model) const;
 

@@ -65,10 +65,25 @@ Result<void> HostedModel::prepare() {
 asio::awaitable<Result<void>> HostedModel::start() {
   Result<void> loaded;
   if (path()) { loaded = co_await find_card(); }
-  if (loaded && config_.card) { loaded = prepare(); }
+  if (loaded && (config_.card || !host_)) { loaded = prepare(); }
   if (loaded) { loaded = co_await load(); }
   loading_ = false;
   co_return loaded;
+}
+
+asio::awaitable<Result<void>> HostedModel::set_aside(Sentence why) {
+  fault_ = std::move(why);
+  // A model that only stood in for a missing one is not the owner's choice.
+  if (config_.missing_model.empty()) { config_.missing_model = model_source(config_); }
+  co_return co_await use("");
+}
+
+Sentence HostedModel::fault() const {
+  return !loading_ && platform::status_of(config_.missing_model) ? fault_ : Sentence();
+}
+
+bool HostedModel::has_file(const std::string& path) const {
+  return is_same_file(path, config_.model_path) || is_same_file(path, config_.missing_model);
 }
 
 asio::awaitable<Result<void>> HostedModel::load() {

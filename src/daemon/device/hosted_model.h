@@ -35,6 +35,12 @@ class HostedModel {
   [[nodiscard]] boost::asio::awaitable<Result<void>> start();
   /// Returns whether start() has failed because a server that it needs has not come in time.
   [[nodiscard]] bool lacks_server() const { return host_ && host_->lacks_server(); }
+  /// Goes on without the model that start() could not load. It becomes the missing one.
+  [[nodiscard]] boost::asio::awaitable<Result<void>> set_aside(Sentence why);
+  /// Returns why that model did not load; empty once it has, or if its file is gone.
+  [[nodiscard]] Sentence fault() const;
+  /// Returns whether this is the file of its model, or of the one that is set aside.
+  [[nodiscard]] bool has_file(const std::string& path) const;
   /// Loads another model file, and returns when it is ready. If that fails, the node has the model
   /// that it had before.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use(std::string path);
@@ -120,6 +126,7 @@ class HostedModel {
   std::shared_ptr<SplitEngine> split_;
   std::shared_ptr<ModelIdentity> identity_;  // null: it has no model file, or is in no cluster
   boost::asio::steady_timer identity_timer_{executor_};
+  Sentence fault_;
   bool loading_ = true;  // from the start on
   bool stopping_ = false;
 };

@@ -146,6 +146,7 @@ http::ModelsView ModelList::view(const ModelRoom& room, const std::string& used,
   for (const models::StoredModel& file : files) {
     view.models.push_back(view_of_file(file, room));
     view.models.back().in_use = is_same_file(file.path, used);
+    view.models.back().removable = !outside.contains(file.path);
   }
   std::map<std::string, std::string> listed_as;
   const std::vector<models::KnownModel> asked = models::obtainable_models(store);
@@ -178,9 +179,18 @@ http::ModelView ModelList::view_of_file(const models::StoredModel& model, const 
     auto shape = engine::read_shape(model.path);
     const auto summary = engine::check_gguf(model.path);
     known = {model.bytes, written, shape ? std::optional(*std::move(shape)) : std::nullopt,
-             summary ? summary->context_tokens : 0};
+             summary ? summary->context_tokens : 0, summary ? Sentence() : summary.error().message};
   }
   http::ModelView view{model.name, model.bytes, model.bytes, true};
+  view.damage = known.damage;
+  if (const std::optional<models::Manifest>& pulled = model.manifest) {
+    view.source = pulled->source();
+    // A later file of a split model may be cut. Without its projector, a model still chats.
+    if (view.damage.empty() && !pulled->has_projector() && model.bytes < pulled->bytes()) {
+      view.damage =
+          say("file_refused", model.name, say("model_truncated", model.bytes, pulled->bytes()));
+    }
+  }
   if (known.shape) { rate_model(*known.shape, known.trained_tokens, room, view); }
   return view;
 }

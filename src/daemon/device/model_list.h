@@ -66,6 +66,7 @@ class ModelList {
     std::filesystem::file_time_type written;
     std::optional<split::ModelShape> shape;  ///< missing: the file is no usable model
     std::uint64_t trained_tokens = 0;
+    Sentence damage = {};
   };
 
   [[nodiscard]] http::ModelView view_of_file(const models::StoredModel& model,

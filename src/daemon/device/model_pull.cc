@@ -39,22 +39,25 @@ Sentence ModelPull::progress() const {
   if (pull_ == nullptr || !pull_->view.running) { return {}; }
   const http::PullView& it = pull_->view;
   const Sentence pulling = say("still_pulling", printable(it.model));
+  if (!it.trouble.empty()) { return say("about", pulling, it.trouble); }
   if (it.whole == 0) { return pulling; }
   const std::string share = std::to_string(100 * it.done / it.whole) + "%";
   return say("about", pulling,
-             share + (pull_->converts ? " converted" : " of " + rounded_up_size(it.whole)));
+             share + (pull_->converts ? " converted" : " (" + rounded_up_size(it.whole) + ")"));
 }
 
 Result<void> ModelPull::start(const std::string& name, std::uint64_t reserve_bytes) {
   if (pull_ != nullptr && pull_->view.running) {
     return Error{say("still_pulling", pull_->view.model)};
   }
-  const auto what = models::parse_reference(name);
+  const auto stored = models::Store(folder_).find(name);
+  const bool is_again = stored && stored->name == name && stored->manifest;
+  const auto what = models::parse_reference(is_again ? stored->manifest->source() : name);
   if (!what) { return what.error(); }
   const auto hub = models::find_hub(models::process_environment);
   if (!hub) { return hub.error(); }
 
-  launch(name, [request = models::PullRequest{*what, {}}, hub = *hub,
+  launch(name, [request = models::PullRequest{*what, is_again ? name : ""}, hub = *hub,
                 store = models::Store(folder_, reserve_bytes)](const models::PullWatch& watch) {
     const auto log = [](const std::string& line) { spdlog::info("{}", line); };
     const auto pulled = models::pull(request, hub, store, {log, watch});
@@ -101,6 +104,7 @@ void ModelPull::launch(const std::string& name,
         pull->view.done = progress.done;
         pull->view.whole = progress.whole.value_or(0);
         pull->view.from = progress.from;
+        pull->view.trouble = progress.trouble;
         using enum models::PullProgress::Step;
         pull->converts = progress.step == Converting || progress.step == Quantising;
         if (pull->converts) {  // the bar fills again

@@ -24,8 +24,8 @@ class ModelPull {
   ModelPull(const ModelPull&) = delete;
   ModelPull& operator=(const ModelPull&) = delete;
 
-  /// Begins to pull a model that `murmur pull` knows by this name. It leaves `reserve_bytes` of the
-  /// disk free.
+  /// Begins to pull a model that `murmur pull` knows by this name, or a stored one from its source.
+  /// It leaves `reserve_bytes` of the disk free.
   [[nodiscard]] Result<void> start(const std::string& name, std::uint64_t reserve_bytes = 0);
   /// The events of the pull with which a node starts. One of the last three ends it.
   struct FirstHandlers {

@@ -166,10 +166,15 @@ class NodeProcess {
     return setup;
   }
 
+  /// Returns whether the node goes on if its model does not load, since the page can mend that.
+  [[nodiscard]] bool may_lose_model() const {
+    return page_ != nullptr && !config_.model_path.empty();
+  }
+
   /// Does everything that can fail immediately. Listens before the engine's long start, so that a
   /// port in use is reported at once.
   Result<void> prepare() {
-    if (const Result<void> prepared = model_.prepare(); !prepared) { return prepared; }
+    if (const auto prepared = model_.prepare(); !prepared && !may_lose_model()) { return prepared; }
     driver_.peers().keep_chats_as(plan_.states.folder);
     driver_.reranker().attach(named_.table().reranker(),
                               [this] { return device_.reranker_path(); });
@@ -416,7 +421,7 @@ class NodeProcess {
     const std::vector<models::KnownModel> others = models::obtainable_models(store);
     if (stopping_ || !failed.is_default || !models::is_refused(store, failed.name) ||
         others.empty() || others.front().file_bytes > model_.room_bytes()) {
-      return begin_stop();
+      return page_ != nullptr ? start_with("") : begin_stop();
     }
     device_.pulls().forgive();
     failed.name = others.front().name;
@@ -428,6 +433,7 @@ class NodeProcess {
   void explain_absence() {
     if (!config_.has_no_model || stopping_) { return; }
     Sentence why = device_.pulls().progress();
+    if (why.empty()) { why = model_.fault(); }
     if (why.empty() && !config_.missing_model.empty()) {
       why = missing_model_text(config_.missing_model);
     }
@@ -453,7 +459,6 @@ class NodeProcess {
 
   asio::awaitable<void> watch_model() {
     asio::steady_timer timer(io_);
-    std::string tried;  // the state of the missing file, when it came and did not load
     while (!stopping_) {
       co_await net::sleep_for(timer, 1s);
       if (arranger_ || !model_.is_loading()) { explain_absence(); }
@@ -463,9 +468,9 @@ class NodeProcess {
         co_await replace_missing_model();
       }
       const auto file = platform::status_of(config_.missing_model);
-      if (!file) { tried.clear(); }
+      if (!file) { tried_.clear(); }
       if (!file || model_.is_loading() || jobs() > 0) { continue; }
-      if (std::exchange(tried, file->changed) == file->changed) { continue; }
+      if (std::exchange(tried_, file->changed) == file->changed) { continue; }
       spdlog::info("{} is back", config_.missing_model);
       tasks_.spawn(use_model(config_.missing_model, [](const Result<void>& used) {
         if (!used) { spdlog::error("{}", used.error().message.text()); }
@@ -490,7 +495,13 @@ class NodeProcess {
       std::printf("loading %s\n", printable(model).c_str());
       std::fflush(stdout);
     }
-    const Result<void> started = co_await model_.start();
+    Result<void> started = co_await model_.start();
+    if (!started && !stopping_ && may_lose_model()) {
+      spdlog::error("{}", started.error().message.text());
+      if (const auto file = platform::status_of(config_.model_path)) { tried_ = file->changed; }
+      started = co_await model_.set_aside(started.error().message);
+      write_itself_down();
+    }
     if (!started && stopping_) { co_return; }
     if (!started) {
       co_return give_up(started.error(), model_.lacks_server() ? kMayStartLater : kCannotStart);
@@ -679,6 +690,7 @@ class NodeProcess {
   std::optional<NetworkWatch> watch_;
   std::optional<RunningNodeEntry> entry_;
   asio::signal_set signals_;
+  std::string tried_;  // the state of the missing model's file, when it did not load
   bool stopping_ = false;
   bool has_left_ = false;
   int exit_code_ = kStopped;

@@ -89,6 +89,7 @@ struct Progress {
   std::string file = {};
   std::uint64_t percent = 0;
   Sentence error = {};
+  std::uint64_t bytes = 0;  ///< of the whole download; 0: not known
 };
 
 }  // namespace murmur::arranging

@@ -69,8 +69,8 @@ Progress Follower::progress_of(const Part& part, const Members& members) const {
   return it.order < order().number ? Progress{part.device, Step::Away} : it.progress;
 }
 
-void Follower::show(Step step, std::string file, Sentence error, std::uint64_t percent) {
-  progress_ = {name_, step, std::move(file), percent, std::move(error)};
+void Follower::show(Step step, std::string file, Sentence error) {
+  progress_ = {name_, step, std::move(file), 0, std::move(error)};
 }
 
 std::optional<Follower::Action> Follower::next(Instant now, const Members& members,
@@ -143,7 +143,9 @@ std::vector<std::string> Follower::missing(const Part& part, const Member& self,
 
 std::optional<Follower::Action> Follower::fetch(Instant now, const std::vector<std::string>& files,
                                                 const Members& members, const Situation& own) {
-  if (own.download) { show(Step::Downloads, own.download->file, {}, own.download->percent); }
+  if (const std::optional<Progress>& it = own.download) {
+    progress_ = {name_, Step::Downloads, it->file, it->percent, it->error, it->bytes};
+  }
   if (own.download || !download_.empty()) { return std::nullopt; }
   for (const std::string& file : files) {
     // The planner lists every file that the device lacked.

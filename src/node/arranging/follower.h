@@ -123,7 +123,7 @@ class Follower {
   [[nodiscard]] Action load(std::string model, bool completes_part);
   /// Returns whether it must still wait after a failure, and then shows that.
   [[nodiscard]] bool pauses(Instant now);
-  void show(Step step, std::string file = {}, Sentence error = {}, std::uint64_t percent = 0);
+  void show(Step step, std::string file = {}, Sentence error = {});
 
   std::string name_;
   Record record_;

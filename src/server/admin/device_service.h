@@ -40,6 +40,9 @@ struct ModelView {
   std::uint32_t language_count = 0;  ///< may exceed the named ones
   double prompt_tokens_per_s = 0;    ///< predicted like tokens_per_s
   double ten_pages_s = 0;            ///< likewise
+  Sentence damage = {};              ///< why its file cannot load; empty: it looks whole
+  std::string source = {};           ///< from which it was pulled; empty: it was not
+  bool removable = false;            ///< it is in the models folder
 
   friend bool operator==(const ModelView&, const ModelView&) = default;
 };
@@ -53,6 +56,7 @@ struct PullView {
   Sentence error;           ///< why it ended without the model; empty: it did not
   std::string from = {};    ///< the member that sends it; empty: the hub
   bool was_stopped = false;
+  Sentence trouble = {};  ///< why its last try failed, while it tries again
 
   friend bool operator==(const PullView&, const PullView&) = default;
 };
@@ -119,6 +123,7 @@ struct ArrangeRequest {
   bool is_first = false;
   std::string model = {};  ///< to apply; empty: only look
   bool cancels = false;    ///< the order that is under way
+  bool retries = false;    ///< asks a hub again that has refused or was silent
   /// The owner agrees to this device's part: to leave its model to the cluster, and to lend.
   bool takes_own_part = false;
 };
@@ -156,6 +161,10 @@ class DeviceService {
   /// Answers with this model from now on. Calls `done` once it is loaded. If that fails, the node
   /// returns to the model that it had.
   virtual void use_model(const std::string& name, std::function<void(Result<void>)> done) = 0;
+  /// Deletes a model's files. If it is the node's own, the node has none afterwards.
+  virtual void remove_model(const std::string& name, std::function<void(Result<void>)> done) {
+    done(Error{say("model_not_here", name)});
+  }
   /// Lets members use up to `bytes` of this device's memory from now on; 0: none.
   [[nodiscard]] virtual Result<void> lend(std::uint64_t bytes) = 0;
   /// Loads the model again if its context is shorter. The error says why it stays as it is.

@@ -147,6 +147,9 @@ constexpr auto kModel = [](auto& model, const auto& member) {
   member("language_count", model.language_count);
   member("prompt_tokens_per_s", model.prompt_tokens_per_s);
   member("ten_pages_s", model.ten_pages_s);
+  member("damage", model.damage);
+  member("source", model.source);
+  member("removable", model.removable);
 };
 
 constexpr auto kPull = [](auto& pull, const auto& member) {
@@ -156,6 +159,7 @@ constexpr auto kPull = [](auto& pull, const auto& member) {
   member("whole", pull.whole);
   member("error", pull.error);
   member("from", pull.from);
+  member("trouble", pull.trouble);
 };
 
 constexpr auto kAdvice = [](auto& advice, const auto& member) {
@@ -297,10 +301,12 @@ void start_arranging(const Request& request, DeviceService& device,
   openai::JsonReader body(request.body, {.depth = 2, .values = 8});
   const bool is_post = request.method == "POST";
   const bool cancels = is_post && body.root()["cancel"].boolean().value_or(false);
-  if (is_post && !cancels && !name) { return out->end(name.error()); }
-  const ArrangeRequest wish{
-      query_value(request.query, "language"), query_value(request.query, "first") == "true",
-      is_post && !cancels ? *name : "", cancels, query_value(request.query, "own") == "true"};
+  const bool retries = is_post && body.root()["retry"].boolean().value_or(false);
+  const bool takes = is_post && !cancels && !retries;
+  if (takes && !name) { return out->end(name.error()); }
+  const ArrangeRequest wish{query_value(request.query, "language"),
+                            query_value(request.query, "first") == "true", takes ? *name : "",
+                            cancels, retries, query_value(request.query, "own") == "true"};
   device.arrange(wish, answer_into(out, json_or_reason));
 }
 
@@ -338,6 +344,10 @@ void start_operation(Operation operation, const Request& request, const ServerCo
     case UseModel:
       return with_field("model", [&](const std::string& model) {
         device->use_model(model, answer_into(out, response_to));
+      });
+    case RemoveModel:
+      return with_field("model", [&](const std::string& model) {
+        device->remove_model(model, answer_into(out, response_to));
       });
     case StopPull:
       device->stop_pull();

@@ -80,6 +80,7 @@ constexpr std::array kOperations{
     OperationRoute{"/murmur/models/pull", Operation::PullModel, "POST"},
     OperationRoute{"/murmur/models/stop", Operation::StopPull, "POST"},
     OperationRoute{"/murmur/models/use", Operation::UseModel, "POST"},
+    OperationRoute{"/murmur/models/remove", Operation::RemoveModel, "POST"},
     OperationRoute{"/murmur/arrangements", Operation::Arrange, "GET, HEAD, POST"},
     OperationRoute{"/murmur/lend", Operation::Lend, "POST"},
     OperationRoute{"/murmur/context", Operation::Context, "POST"},

@@ -103,6 +103,7 @@ enum class Operation {
   PullModel,
   StopPull,
   UseModel,
+  RemoveModel,
   Arrange,
   Lend,          ///< memory, to members
   Context,       ///< of the own model

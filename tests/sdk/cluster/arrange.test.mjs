@@ -122,7 +122,7 @@ test('people wait for the first download, and programs learn of it', { skip }, a
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
   const terminal = onTerminal(t, ['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
   await eventually(() => goOn, 'the download begins', slow);
-  const progress = /smollm2-360m-instruct is still being pulled: \d+% of 1 MB/;
+  const progress = /smollm2-360m-instruct is still being pulled: \d+% \(1 MB\)/;
   await logged({ name: 'ask', log: { join: () => terminal.shown } }, progress);
   const refusal = { status: 503, code: 'engine_unavailable', message: progress };
   await assert.rejects(desk.client.chat.completions.create(ask('Hallo')), refusal);

@@ -208,7 +208,7 @@ test('without a word from the hub, the manifest of a member decides', async (t) 
   const silent = createServer((socket) => socket.on('error', () => {}).resume());
   await new Promise((resolve) => silent.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${silent.address().port}`;
-  await assertCopies(url, /no answer within 5 s/).finally(() => silent.close());
+  await assertCopies(url, /gave no answer/).finally(() => silent.close());
   await assertCopies(url, /cannot connect/);
 
   const lacking = await pullWith(url, `${SMALL}:Q4_0`);

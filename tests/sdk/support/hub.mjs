@@ -28,6 +28,7 @@ export class Hub {
   loads = [];
   faults = [];
   hubFaults = [];
+  isSilent = false; // takes requests, and never answers them
   hashes = {}; // by path, instead of the correct ones
   sizes = {}; // by path, instead of the correct ones
   gated = new Set();
@@ -56,6 +57,7 @@ export class Hub {
 
   answer(request, response) {
     this.requests.push(request);
+    if (this.isSilent) return undefined;
     const refuse = (status, headers = {}) => response.writeHead(status, headers).end('no');
     const fault = this.hubFaults.shift();
     if (fault) return refuse(fault.status, fault.headers);

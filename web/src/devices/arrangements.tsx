@@ -3,9 +3,10 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { type Coded, type Failure, failureOf } from '../coded.ts';
 import { spoken, words } from '../language.ts';
-import { gigabytes } from '../models/models.ts';
+import { Download } from '../models/download.tsx';
+import { failing, gigabytes } from '../models/models.ts';
 import { change, look } from '../node.ts';
-import { Alert, say } from '../saying.tsx';
+import { Alert, say, Why } from '../saying.tsx';
 import { seen } from '../visible.ts';
 import { devices, nameOf } from './cluster.ts';
 
@@ -31,12 +32,24 @@ interface Arrangement {
   parts: Part[];
 }
 
+interface Step {
+  device: string;
+  step: string;
+  file: string;
+  percent: number;
+  file_bytes?: number;
+  error: string;
+  error_coded?: Coded;
+}
+
 interface Arrangements {
   measuring: boolean;
   present: Arrangement | null;
   chosen: Arrangement | null;
   offers: Arrangement[];
-  progress: { device: string; step: string; file: string; percent: number; error: string }[];
+  progress: Step[];
+  hub_error?: string;
+  hub_error_coded?: Coded;
   reason_coded?: Coded;
   own_models: { model: string; label: string; tokens_per_s: number; obstacle: string }[];
 }
@@ -92,18 +105,27 @@ function Picture({ plan }: { plan: Arrangement }) {
   );
 }
 
-function Progress({ steps }: { steps: Arrangements['progress'] }) {
+function Progress({ steps }: { steps: Step[] }) {
   const w = words.value;
   return (
     <div role="status">
-      {steps.map(({ device, step, file, percent, error }) => (
-        <p key={device}>
-          <b>{nameOf(device)}</b>{' '}
-          {step === 'owner' && isOwn({ device }) ? w.waitsForYou : (w.partSteps[step] ?? step)}{' '}
-          {file} {error}
-          {step === 'downloads' && <progress aria-label={file} max={100} value={percent} />}
-        </p>
-      ))}
+      {steps.map(({ device, step, file, percent, file_bytes, error, error_coded }) => {
+        const trouble = failing(error, error_coded);
+        const said =
+          step === 'owner' && isOwn({ device }) ? w.waitsForYou : (w.partSteps[step] ?? step);
+        return (
+          <div key={device}>
+            <p>
+              <b>{nameOf(device)}</b> {said} {file}
+            </p>
+            {step === 'downloads' ? (
+              <Download name={file} percent={percent} bytes={file_bytes} trouble={trouble} />
+            ) : (
+              <Alert failure={trouble} />
+            )}
+          </div>
+        );
+      })}
     </div>
   );
 }
@@ -169,13 +191,27 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
               </button>
             </section>
           )}
+          {view.progress.some((it) => it.step === 'failed') && (
+            <button disabled={isBusy} onClick={() => void take(view.chosen!.model)}>
+              {w.retry}
+            </button>
+          )}{' '}
           <button disabled={isBusy} onClick={() => void send({ cancel: true })}>
             {w.cancelArrangement}
           </button>
         </>
       )}
       <Alert failure={failure ?? lost} />
-      {offers.length === 0 && <p>{w.nothingFits}</p>}
+      {view.hub_error && view.progress.every((it) => it.step === 'done') && (
+        <div class="notice hub">
+          <p>{w.hubFails}</p>
+          <Alert failure={failing(view.hub_error, view.hub_error_coded)} />
+          <button disabled={isBusy} onClick={() => void send({ retry: true })}>
+            {isBusy ? w.oneMoment : w.retry}
+          </button>
+        </div>
+      )}
+      {offers.length === 0 && !view.hub_error && <p>{w.nothingFits}</p>}
       <div class="cards arrangements">
         {view.present && !isFirst && (
           <section class="card">
@@ -197,15 +233,17 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
       </div>
       {view.own_models.length > 0 && <h3>{w.ownModels}</h3>}
       {view.own_models.map(({ model, label, tokens_per_s: speed, obstacle }) => (
-        <p key={label}>
+        <div key={label} class="own-model">
           {speed > 0 ? (
             <button disabled={isBusy} onClick={() => void take(model)}>
               {w.useOwnModel(label, (speed * wordsPerToken).toFixed(1))}
             </button>
           ) : (
-            `${w.cannotRun(label)} ${obstacle}`
+            <>
+              {w.cannotRun(label)} {obstacle && <Why failure={{ message: obstacle }} />}
+            </>
           )}
-        </p>
+        </div>
       ))}
     </>
   );

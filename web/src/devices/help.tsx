@@ -2,7 +2,8 @@
 import { signal } from '@preact/signals';
 import { type Failure, failureOf } from '../coded.ts';
 import { words } from '../language.ts';
-import { type Models, models, sentence } from '../models/models.ts';
+import { Pull } from '../models/download.tsx';
+import { failing, type Models, models } from '../models/models.ts';
 import { change, isLocal, listModels } from '../node.ts';
 import { Alert, say } from '../saying.tsx';
 import { devices, nameOf } from './cluster.ts';
@@ -10,7 +11,7 @@ import type { Device } from './device.ts';
 
 // A copy goes on while another view is shown.
 const isCopying = signal(false);
-const failure = signal<Failure | string | undefined>(undefined);
+const failure = signal<Failure | undefined>(undefined);
 
 /** Returns the pull that has just begun, once it has ended. */
 async function endOfPull(): Promise<Models['pull']> {
@@ -24,7 +25,7 @@ async function endOfPull(): Promise<Models['pull']> {
 async function copy(model: string, member: string): Promise<void> {
   await change('/murmur/models/pull', { model: `${model}@${member}` });
   const pull = await endOfPull();
-  if (pull?.error) failure.value = say(sentence(pull.error, pull.error_coded));
+  if (pull?.error) failure.value = failing(pull.error, pull.error_coded);
   else if (pull && pull.done >= pull.whole) await change('/murmur/models/use', { model });
 }
 
@@ -48,7 +49,7 @@ function Copy({ member }: { member: string }) {
   }
   return (
     <>
-      <progress aria-label={w.getting(model)} max={pull?.whole || 1} value={pull?.done ?? 0} />
+      {pull?.running ? <Pull pull={pull} /> : <p>{w.oneMoment}</p>}
       {pull?.running && (
         <button onClick={() => void change('/murmur/models/stop', {})}>{w.stop}</button>
       )}

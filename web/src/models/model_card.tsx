@@ -5,7 +5,8 @@ import { devices, nameOf } from '../devices/cluster.ts';
 import { language, listed, spoken, words } from '../language.ts';
 import { change, isLocal } from '../node.ts';
 import { Alert, say } from '../saying.tsx';
-import { adviceFor, gigabytes, type Model, models, sentence, speedText } from './models.ts';
+import { Pull } from './download.tsx';
+import { adviceFor, failing, gigabytes, type Model, models, sentence, speedText } from './models.ts';
 import { Plan } from './plan.tsx';
 
 export const cardId = (name: string) => `model-${encodeURIComponent(name)}`;
@@ -75,13 +76,24 @@ function Actions({ model, isReranker }: { model: Model; isReranker?: boolean }) 
     return (
       <>
         {pull.from && <p>{w.comesFrom(nameOf(pull.from))}</p>}
-        <progress aria-label={w.getting(model.name)} max={pull.whole || 1} value={pull.done} />
         <Action text={w.stop} run={() => change('/murmur/models/stop', {})} />
       </>
     );
   }
-  if (model.here) return isReranker ? null : <Use model={model} />;
-  return <Action text={w.getIt} run={() => change('/murmur/models/pull', { model: model.name })} />;
+  const get = () => change('/murmur/models/pull', { model: model.name });
+  const hasFailed = pull?.model === model.name && pull.error;
+  if (!model.here) return <Action text={hasFailed ? w.retry : w.getIt} run={get} />;
+  const remove = async () => {
+    if (!confirm(w.deletesModel(model.name, model.in_use))) return;
+    await change('/murmur/models/remove', { model: model.name });
+  };
+  return (
+    <>
+      {!isReranker && !model.damage && <Use model={model} />}
+      {model.damage && model.source && <Action text={w.getAgain} run={get} />}
+      {model.removable && !model.loading && <Action text={w.deleteModel} run={remove} />}
+    </>
+  );
 }
 
 /** Says where the model would run and how fast, or why it would not. */
@@ -126,6 +138,7 @@ function Claims({ model }: { model: Model }) {
 
 function stateOf(model: Model): string {
   const w = words.value;
+  if (model.damage) return w.isDamaged;
   if (model.loading) return w.loading;
   if (!model.in_use) return '';
   return model.lacks ? w.waitsForMemory : w.inUse;
@@ -151,11 +164,15 @@ export function ModelCard({ model, isReranker }: { model: Model; isReranker?: bo
         {model.name} {state && <small>{state}</small>}
       </h3>
       {praise && <p class="praise">{praise}</p>}
-      <p>{`${w.size(gigabytes(model.bytes))} · ${w.needs(gigabytes(model.memory_bytes))}`}</p>
-      {!isReranker && <Outlook model={model} />}
+      {model.damage ? (
+        <Alert failure={failing(model.damage, model.damage_coded)} />
+      ) : (
+        <p>{`${w.size(gigabytes(model.bytes))} · ${w.needs(gigabytes(model.memory_bytes))}`}</p>
+      )}
+      {!isReranker && !model.damage && <Outlook model={model} />}
       <Claims model={model} />
       <footer>
-        {pull?.error && <Alert failure={{ message: pull.error, coded: pull.error_coded }} />}
+        {pull && <Pull pull={pull} />}
         {isLocal && <Actions model={model} isReranker={isReranker} />}
       </footer>
     </li>

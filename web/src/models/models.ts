@@ -1,6 +1,6 @@
 // The models of this device, as the node reports them.
 import { signal } from '@preact/signals';
-import type { Coded } from '../coded.ts';
+import type { Coded, Failure } from '../coded.ts';
 
 /** The part of a split model on one device. */
 export interface Part {
@@ -27,6 +27,12 @@ export interface Model {
   good_at?: string[];
   languages?: string[];
   language_count?: number;
+  /** Why its file cannot load. */
+  damage?: string;
+  damage_coded?: Coded;
+  /** From which it was pulled; empty: it was not. */
+  source?: string;
+  removable?: boolean;
 }
 
 export interface Advice {
@@ -65,6 +71,9 @@ export interface Models {
     error_coded?: Coded;
     /** The member that sends it; empty: the hub. */
     from?: string;
+    /** Why its last try failed, while it tries again. */
+    trouble?: string;
+    trouble_coded?: Coded;
   } | null;
   room_bytes?: number;
   measuring?: boolean;
@@ -85,6 +94,10 @@ export function adviceFor({ recommended = [] }: Models, language: string): Advic
 
 /** Returns a sentence that the node sends in English and, if it has a code, with that. */
 export const sentence = (text: string, coded?: Coded): Coded => coded ?? { id: null, text };
+
+/** Returns such a sentence as a failure; nothing if it is empty. */
+export const failing = (message?: string, coded?: Coded): Failure | undefined =>
+  message ? { message, coded } : undefined;
 
 /** Returns decimal gigabytes, in which files are measured. A size is never shown as 0. */
 export const gigabytes = (bytes: number) =>

@@ -44,6 +44,14 @@ export const en = {
     'It answers only while all these devices are on, and they could work out what it is asked.',
   getIt: 'Download',
   getting: (name: string) => `Downloading ${name}`,
+  shareOf: (percent: number, size: string) => `${percent}% of ${size}`,
+  awaitsSource: 'Waiting for the source to answer…',
+  triesAgain: 'The download tries again by itself.',
+  isDamaged: 'is damaged',
+  getAgain: 'Download again',
+  deleteModel: 'Delete',
+  deletesModel: (name: string, isInUse: boolean) =>
+    `Delete ${name} from this device?${isInUse ? ' It is in use, and would stop answering.' : ''}`,
   comesFrom: (name: string) => `It comes from ${name}.`,
 
   onThisDevice: 'On this device',
@@ -120,6 +128,14 @@ export const hant: typeof en = {
   splitTrusts: '這些裝置都開著時它才能回答，而且它們有可能推算出提問的內容。',
   getIt: '下載',
   getting: (name) => `正在下載 ${name}`,
+  shareOf: (percent, size) => `${percent}%，共 ${size}`,
+  awaitsSource: '正在等待來源回應…',
+  triesAgain: '下載會自動重試。',
+  isDamaged: '已損壞',
+  getAgain: '重新下載',
+  deleteModel: '刪除',
+  deletesModel: (name, isInUse) =>
+    `要從這台裝置刪除 ${name} 嗎？${isInUse ? '它正在使用中，刪除後會停止回答。' : ''}`,
   comesFrom: (name) => `正從 ${name} 取得。`,
 
   onThisDevice: '這台裝置',
@@ -193,6 +209,14 @@ export const hans: typeof en = {
   splitTrusts: '这些设备都开着时它才能回答，而且它们有可能推算出提问的内容。',
   getIt: '下载',
   getting: (name) => `正在下载 ${name}`,
+  shareOf: (percent, size) => `${percent}%，共 ${size}`,
+  awaitsSource: '正在等待来源响应…',
+  triesAgain: '下载会自动重试。',
+  isDamaged: '已损坏',
+  getAgain: '重新下载',
+  deleteModel: '删除',
+  deletesModel: (name, isInUse) =>
+    `要从这台设备删除 ${name} 吗？${isInUse ? '它正在使用中，删除后会停止回答。' : ''}`,
   comesFrom: (name) => `正从 ${name} 获取。`,
 
   onThisDevice: '这台设备',
