@@ -155,13 +155,13 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
   };
   const Target target(call, tool);
   const bool is_order = intent_ == Intent::Command && changes(call);
-  // A tool's few words do not cover each thing that its program lists, so for those things the
-  // question of fit would mostly reject right calls.
+  // A model doubts a right tool if its few words do not cover a thing that the program lists, or if
+  // it is so general that it needs no argument.
   const auto is_listed = [&](const std::string& it) { return is_in(programs_texts_, it); };
-  const bool is_trusted = is_order && std::ranges::any_of(target.texts, is_listed);
-  const auto fits = is_trusted ? true : holds([&](const std::string& it) {
-    return questions.fits(tool, it, !is_order);
-  });
+  const bool is_likely = is_order ? std::ranges::any_of(target.texts, is_listed)
+                                  : parameters_of(tool).child("required").size() == 0;
+  const auto fits =
+      holds([&](const std::string& it) { return questions.fits(tool, it, is_likely); });
   if (!fits) { return std::nullopt; }
   if (!*fits) {
     Choice others = acting();

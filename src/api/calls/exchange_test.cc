@@ -66,10 +66,14 @@ struct Played {
     receive(step.chunks);
   }
 
-  /// An opinion is the word for the questions that begin with its key.
+  /// An opinion is the word for the questions that begin with its key, or "hardly" for a weak no.
   static std::string opinion(const json::value& question,
                              const std::map<std::string, std::string>& opinions) {
     const json::string& text = question.at("messages").as_array().back().at("content").as_string();
+    const auto doubts = [&](const auto& it) {
+      return text.starts_with(it.first) && it.second == "hardly";
+    };
+    if (std::ranges::any_of(opinions, doubts)) { return R"({"odds":[0.05,0.95]})"; }
     json::array odds;
     for (const json::value& word : question.at("words").as_array()) {
       odds.emplace_back(std::ranges::count_if(opinions, [&](const auto& it) {
@@ -238,15 +242,16 @@ TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
 }
 
-TEST(Decision, AThingThatTheProgramListsVouchesForItsTool) {
-  const auto got = [](const std::string& listed) {
+TEST(Decision, AThingThatTheProgramListsOutweighsADoubtAboutTheToolButNotASureNo) {
+  const auto got = [](const std::string& listed, const char* opinion) {
     return Played(chat("Open the front door", "", turn_with(kLook, listed)), kHelped,
                   {{.calls = {kUnlock}}, {"I cannot."}, {"I cannot."}},
-                  {{"Open", "request"}, {"Tool: ", "no"}})
+                  {{"Open", "request"}, {"Tool: ", opinion}})
         .got;
   };
-  EXPECT_EQ(got("Doors: Front Door"), kUnlocked);
-  EXPECT_EQ(got("Doors: none"), "I cannot.");
+  EXPECT_EQ(got("Doors: Front Door", "hardly"), kUnlocked);
+  EXPECT_EQ(got("Doors: Front Door", "no"), "I cannot.");
+  EXPECT_EQ(got("Doors: none", "hardly"), "I cannot.");
 }
 
 TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {

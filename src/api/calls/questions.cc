@@ -213,11 +213,9 @@ std::optional<Effect> Questions::effect_of(const Field& tool) {
   return known_[hash.value()] = effect;
 }
 
-std::optional<bool> Questions::fits(const Field& tool, std::string_view message, bool only_reads) {
-  // Models doubt the right tool far more than they trust another. They doubt it most if it is so
-  // general that it needs no argument, and a needless look is better than a made-up answer.
-  const bool is_a_look = only_reads && parameters_of(tool).child("required").size() == 0;
-  const double least = is_a_look ? 0.005 : 0.15;
+std::optional<bool> Questions::fits(const Field& tool, std::string_view message, bool is_likely) {
+  // Models doubt the right tool far more than they trust another.
+  const double least = is_likely ? 0.005 : 0.15;
   const std::string text = "Tool: " + description_of(tool) + "\nUser: " + std::string(message);
   const auto* const odds = odds_for(question_with(kAboutFit, kFits, text, R"(["yes","no"])"));
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= least);

@@ -41,8 +41,9 @@ class Questions {
 
   [[nodiscard]] std::optional<Intent> intent_of(std::string_view message);
   [[nodiscard]] std::optional<Effect> effect_of(const Field& tool);
+  /// Returns whether the tool is made for the message. With `is_likely`, only a sure "no" counts.
   [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message,
-                                         bool only_reads);
+                                         bool is_likely);
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
 
