@@ -166,10 +166,10 @@ class NodeProcess {
     return setup;
   }
 
+  [[nodiscard]] bool is_for_page() const { return page_ != nullptr && page_->on_listening; }
+
   /// Returns whether the node goes on if its model does not load, since the page can mend that.
-  [[nodiscard]] bool may_lose_model() const {
-    return page_ != nullptr && !config_.model_path.empty();
-  }
+  [[nodiscard]] bool may_lose_model() const { return is_for_page() && !config_.model_path.empty(); }
 
   /// Does everything that can fail immediately. Listens before the engine's long start, so that a
   /// port in use is reported at once.
@@ -421,7 +421,7 @@ class NodeProcess {
     const std::vector<models::KnownModel> others = models::obtainable_models(store);
     if (stopping_ || !failed.is_default || !models::is_refused(store, failed.name) ||
         others.empty() || others.front().file_bytes > model_.room_bytes()) {
-      return page_ != nullptr ? start_with("") : begin_stop();
+      return is_for_page() ? start_with("") : begin_stop();
     }
     device_.pulls().forgive();
     failed.name = others.front().name;
@@ -517,7 +517,7 @@ class NodeProcess {
     named_.refresh(false, [] {});
     jobs_.start();
     std::printf("listening on %s\n", url().c_str());
-    if (page_ != nullptr && page_->on_listening) {
+    if (is_for_page()) {
       page_->on_listening(url());
     } else if (platform::is_terminal(platform::kOutput)) {
       std::puts("open this address in a browser to ask");
