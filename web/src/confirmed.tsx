@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { once } from './ask/keys.ts';
 import { useAttempt } from './attempt.ts';
 import { words } from './language.ts';
 import { Alert } from './saying.tsx';
@@ -29,8 +30,6 @@ export function Confirmed({ label, name, look = 'quiet', warning, yes, run }: Co
     );
   }
   const decline = () => setStage('declined');
-  // The second click of a double click would answer a question that nobody has read.
-  const once = (answer: () => unknown) => (click: MouseEvent) => click.detail < 2 && answer();
   return (
     <div
       class="sure"

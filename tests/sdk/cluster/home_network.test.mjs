@@ -52,6 +52,7 @@ test('a phone gets the page with one click, and a key', { skip: why || skip }, a
   await stranger.getByText('This node needs a key').waitFor();
 
   await page.getByRole('button', { name: 'Close it again' }).click();
+  await page.getByRole('button', { name: 'Yes, end this link' }).click();
   await there.getByText('scan its code again').waitFor();
 });
 

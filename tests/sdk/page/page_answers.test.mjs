@@ -166,6 +166,9 @@ test('a system prompt goes with each question, and stays with its chat', { skip 
   await page.getByRole('button', { name: 'System prompt Rhyme.' }).click();
   await page.keyboard.type('!');
   assert.match(await systemOf('Loud'), /^(!Rhyme\.|Rhyme\.!)$/);
+  await chat('Remove the system prompt'); // the question is declined
+  assert.match(await systemOf('Still loud'), /Rhyme/);
+  page.once('dialog', (it) => it.accept());
   await chat('Remove the system prompt');
   assert.equal(await systemOf('Quiet'), undefined);
   await chat('Rhymed');
@@ -196,6 +199,7 @@ test('a system prompt is stored while typed, and removed for one chat', { skip }
   await write('Be brief.');
   await press('Old');
   await page.getByRole('button', { name: 'System prompt Rhyme.' }).waitFor();
+  page.on('dialog', (it) => it.accept());
   await press('Remove the system prompt');
   await press('New chat');
   await page.getByRole('button', { name: 'System prompt Be brief.' }).waitFor();

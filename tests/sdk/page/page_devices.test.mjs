@@ -171,8 +171,10 @@ test('the link for phones is shown again, renewed and ended', { skip }, async (t
   await page.getByText('#key=old').waitFor();
   await page.getByText('keeps working after a restart').waitFor();
   await page.getByRole('button', { name: 'Make a new link' }).click();
+  await page.getByRole('button', { name: 'Yes, end this link' }).click();
   await page.getByText('#key=new').waitFor();
   await page.getByRole('button', { name: 'Close it again' }).click();
+  await page.getByRole('button', { name: 'Yes, end this link' }).click();
   await page.getByText('The link no longer works.').waitFor();
   assert.equal(await page.getByRole('img', { name: 'QR code' }).count(), 0);
 });
@@ -184,6 +186,7 @@ test('a link that waits for its network can be renewed for this one', { skip }, 
   await show(page, 'devices');
   await page.getByText('back in the network where it was made').waitFor();
   await page.getByRole('button', { name: 'Make a new link' }).click();
+  await page.getByRole('button', { name: 'Yes, end this link' }).click();
   await page.getByRole('img', { name: 'QR code' }).waitFor();
 });
 

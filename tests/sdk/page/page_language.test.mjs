@@ -237,7 +237,8 @@ async function walkThroughDevices({ node, page }) {
   node.routes['POST /murmur/phone/renew'] = refusal(409, 'cluster_refused', coded('no_network'));
   await page.locator('.phone button').click();
   await page.locator('.code').waitFor();
-  await fails(page, () => page.locator('.phone button').first().click());
+  await page.locator('.phone button').first().click();
+  await fails(page, () => page.locator('.phone .sure .main').click());
 }
 
 async function walkThroughModels(home) {

@@ -42,7 +42,7 @@ export function SystemChip() {
         class="quiet"
         aria-label={w.clearSystem}
         title={w.clearSystem}
-        onClick={() => setSystem('')}
+        onClick={() => confirm(w.clearsSystem) && setSystem('')}
       >
         ×
       </button>

@@ -135,7 +135,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   const w = words.value;
   // English may be only the page's default, so it leaves the language to the household.
   const language = spoken.value === 'en' ? '' : spoken.value;
-  const path = `/murmur/arrangements?language=${language}&first=${isFirst}&own=true` as const;
+  const path = `/murmur/arrangements?language=${language}&first=${isFirst}` as const;
   const [view, setView] = useState<Arrangements>();
   const [lost, setLost] = useState<Failure>();
   const { attempt, isBusy, failure } = useAttempt();
@@ -169,10 +169,11 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   }, [isFirst, offers.length]);
   if (lost && !view) return isFirst ? null : <Alert failure={lost} />;
   if (!view || view.measuring) return isFirst ? null : <p>{w.measuringDevices}</p>;
-  const send = (body: object) =>
-    attempt(async () => setView((await change(path, body)) as Arrangements));
+  const send = (body: object, own = false) =>
+    attempt(async () => setView((await change(`${path}&own=${own}`, body)) as Arrangements));
   const { chosen } = view;
-  const take = (model: string) => send({ model });
+  // Only a button beside an arrangement's picture agrees to this device's part in it.
+  const take = (model: string) => send({ model }, true);
   const title = (plan: Arrangement, index: number) => {
     if (plan.recommended) return w.arrangedRecommended;
     if (index === offers.length - 1) return w.arrangedBest;
@@ -192,7 +193,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
             </section>
           )}
           {view.progress.some((it) => it.step === 'failed') && (
-            <button disabled={isBusy} onClick={() => void take(view.chosen!.model)}>
+            <button disabled={isBusy} onClick={() => void send({ model: chosen!.model })}>
               {w.retry}
             </button>
           )}{' '}
@@ -235,7 +236,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
       {view.own_models.map(({ model, label, tokens_per_s: speed, obstacle }) => (
         <div key={label} class="own-model">
           {speed > 0 ? (
-            <button disabled={isBusy} onClick={() => void take(model)}>
+            <button disabled={isBusy} onClick={() => void send({ model })}>
               {w.useOwnModel(label, (speed * wordsPerToken).toFixed(1))}
             </button>
           ) : (

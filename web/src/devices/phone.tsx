@@ -48,7 +48,7 @@ export function Phone() {
       setNews(order && (order === 'renew' ? 'phoneRenewed' : 'phoneClosed'));
     });
   };
-  const ask = (order: Order) => () => (isPlain ? setUnconfirmed(order) : void send(order));
+  const ask = (order: Order) => () => setUnconfirmed(order);
   const exists = url !== '' || waiting;
   return (
     <section class="phone" aria-label={w.onPhone}>
@@ -70,8 +70,8 @@ export function Phone() {
         </div>
         {unconfirmed && (
           <div class="sure">
-            {unconfirmed === 'renew' && <p>{w.phoneWarning}</p>}
-            <p role="status">{w.phoneChatsSaved}</p>
+            {isPlain && unconfirmed === 'renew' && <p>{w.phoneWarning}</p>}
+            <p role="status">{isPlain ? w.phoneChatsSaved : w.phonesLoseLink}</p>
             <button class="main" onClick={() => void send(unconfirmed)}>
               {w.phoneGoOn}
             </button>

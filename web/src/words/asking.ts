@@ -71,6 +71,7 @@ export const en = {
   systemHint: 'It is sent with each question of this chat, and new chats begin with it.',
   changeSystem: 'Change the system prompt',
   clearSystem: 'Remove the system prompt',
+  clearsSystem: 'Remove the system prompt? Its text is not kept.',
   kindOfQuestion: 'Kind of question',
   statedKinds: {
     '': 'Recognise it',
@@ -149,6 +150,7 @@ export const hant: typeof en = {
   systemHint: '它會隨這個對話的每個問題送出，新對話也會沿用。',
   changeSystem: '修改系統提示詞',
   clearSystem: '移除系統提示詞',
+  clearsSystem: '要移除系統提示詞嗎？內容不會保留。',
   kindOfQuestion: '問題類型',
   statedKinds: {
     '': '自動判斷',
@@ -227,6 +229,7 @@ export const hans: typeof en = {
   systemHint: '它会随这个对话的每个问题发送，新对话也会沿用。',
   changeSystem: '修改系统提示词',
   clearSystem: '移除系统提示词',
+  clearsSystem: '要移除系统提示词吗？内容不会保留。',
   kindOfQuestion: '问题类型',
   statedKinds: {
     '': '自动判断',

@@ -153,6 +153,7 @@ export const en = {
     `there. To move them, first choose “${tools}” and “${save}” on each phone. Then make the ` +
     `new link, scan it, and choose “${load}”.`,
   phoneChatsSaved: 'Has each phone exported its chats? It cannot open them once this link ends.',
+  phonesLoseLink: 'Every phone that uses the present link loses its access.',
   phoneGoOn: 'Yes, end this link',
   phoneCertificate: 'Download the certificate for programs',
   renewPhone: 'Make a new link',
@@ -294,6 +295,7 @@ export const hant: typeof en = {
     '這個連結沒有加密。新的連結會加密，但手機在那裡看不到現有的對話。' +
     `要搬移對話，請先在每支手機上選「${tools}」和「${save}」，再更換連結、掃描，然後選「${load}」。`,
   phoneChatsSaved: '每支手機都匯出對話了嗎？這個連結失效後，手機就打不開那些對話。',
+  phonesLoseLink: '使用目前連結的手機都會失去存取權。',
   phoneGoOn: '是，結束這個連結',
   phoneCertificate: '下載給程式使用的憑證',
   renewPhone: '更換連結',
@@ -435,6 +437,7 @@ export const hans: typeof en = {
     '这个链接没有加密。新的链接会加密，但手机在那里看不到现有的对话。' +
     `要迁移对话，请先在每部手机上选“${tools}”和“${save}”，再更换链接、扫描，然后选“${load}”。`,
   phoneChatsSaved: '每部手机都导出对话了吗？这个链接失效后，手机就打不开那些对话。',
+  phonesLoseLink: '使用当前链接的手机都会失去访问权限。',
   phoneGoOn: '是，结束这个链接',
   phoneCertificate: '下载给程序使用的证书',
   renewPhone: '更换链接',
