@@ -212,10 +212,12 @@ test('a device gets another model while its node runs', { skip }, async (t) => {
   const row = (name) => page.getByRole('listitem', { name, exact: true });
   await row('tiny-1').getByText('in use').waitFor();
 
-  await row('broken').getByRole('button', { name: 'Use it' }).click();
-  await row('broken').getByRole('alert').waitFor();
+  await row('broken').getByRole('alert').getByText('is truncated').waitFor();
+  assert.deepEqual(await row('broken').getByRole('button').allTextContents(), ['Delete']);
+  const headers = { 'Content-Type': 'application/json' };
+  const use = { method: 'POST', headers, body: '{"model": "broken"}' };
+  assert.equal((await fetch(`${desk.url}/murmur/models/use`, use)).status, 409);
   assert.equal((await desk.health()).model, 'tiny-1', 'it keeps the model that works');
-  page.complaints = []; // the browser reports the refusal
 
   await row('second').getByRole('button', { name: 'Use it' }).click();
   await row('second').getByText('in use').waitFor();
