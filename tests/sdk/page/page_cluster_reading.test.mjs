@@ -149,7 +149,7 @@ test('a look-up offers the reranker, which is downloaded in Models', { skip }, a
     .click();
   const row = page.getByRole('listitem', { name: /^mmarco/ });
   await row.getByText('in use').waitFor();
-  assert.equal(await row.getByRole('button').count(), 0);
+  assert.deepEqual(await row.getByRole('button').allTextContents(), ['Delete']);
   await page.getByRole('link', { name: 'Ask' }).click();
   await page.locator('.sources').waitFor();
   assert.equal(await page.getByText('Get it in Models').count(), 0);
