@@ -431,3 +431,7 @@ export async function deleteBatch({ id, input_file_id: file, metadata, murmur }:
 
 /** Requests a batch's results so far, in the order and format of its input. */
 export const batchResults = (id: string) => request(`${batchPath(id)}/results`);
+
+/** Requests the file that a batch was started on. */
+export const batchInput = ({ input_file_id: file }: Batch) =>
+  request(`/v1/files/${encodeURIComponent(file)}/content`);

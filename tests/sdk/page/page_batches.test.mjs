@@ -257,6 +257,29 @@ test('a real batch outlasts its node, and comes back in its format', { skip }, a
   assert.equal(await page.getByRole('textbox', { name: 'Labels' }).inputValue(), 'glad\nsad');
 });
 
+test('the first results of plain lines stand beside their texts', { skip }, async (t) => {
+  const home = await household(t, four, phone);
+  const task = { prompt: 'Happy?', format: 'lines', encoding: 'windows-1250' };
+  const played = { ...batch('a.txt', 'in_progress', [3, 0, 4], { task }), input_file_id: 'f' };
+  const { page } = home;
+  const input = Buffer.from('\r\n\xa3\xf3d\x9f\r\n \r\nopen\r\nmute\r\nbad', 'latin1');
+  await page.route('**/v1/files/f/content', (route) => route.fulfill({ body: input }));
+  const body = '\r\nyes\r\n\r\n[error: unfinished]\r\n\r\nno\r\n';
+  await page.route('**/results', (route) => route.fulfill({ body }));
+  await showBatches(home, [played]);
+  const rows = async () => {
+    await page.getByText('The first results').click();
+    await page.getByRole('cell', { name: 'yes' }).waitFor();
+    return page.getByRole('row').allTextContents();
+  };
+  assert.deepEqual(await rows(), ['TextResult', 'Łódźyes', 'mute', 'badno']);
+  await assertUsable(page);
+
+  await page.unroute('**/v1/files/f/content'); // the node has no such file
+  await page.reload();
+  assert.deepEqual(await rows(), ['yes', 'no']);
+});
+
 test('the node reads an old encoding as the preview shows it', { skip }, async (t) => {
   const start = await restartable(t);
   const node = await start({ answer: 'ok' });

@@ -75,9 +75,13 @@ function previewOfTable([header = [], ...rows]: string[][]): Preview {
   return { columns, rows: filled, wordiest: wordiest?.name ?? '' };
 }
 
-function sampleOf(head: string, kind: Kind, isWhole: boolean): Preview {
+function wholeLinesOf(head: string, isWhole: boolean): string {
   const all = head.replace(/\r\n?/g, '\n');
-  const text = isWhole ? all : all.slice(0, all.lastIndexOf('\n') + 1) || all;
+  return isWhole ? all : all.slice(0, all.lastIndexOf('\n') + 1) || all;
+}
+
+function sampleOf(head: string, kind: Kind, isWhole: boolean): Preview {
+  const text = wholeLinesOf(head, isWhole);
   if (kind === 'csv') return previewOfTable(tableOf(text));
   const lines = linesOf(text).slice(0, 10 * rowsShown);
   const objects = kind === 'lines' ? [] : lines.map(objectIn).filter((it) => it !== undefined);
@@ -93,6 +97,19 @@ export function previewOf(head: string, kind: Kind, isWhole: boolean): Preview {
   return { ...sample, rows: sample.rows.slice(0, rowsShown) };
 }
 
+const isOpenLine = (result = '') => result.trim() === '[error: unfinished]';
+
+/** Returns the first plain lines that are finished, each beside its result. */
+export function pairsOf(input: string, results: string, isWhole: boolean): Preview {
+  const texts = input.split(/\r\n?|\n/);
+  const rows = wholeLinesOf(results, isWhole)
+    .replace(/\n$/, '')
+    .split('\n')
+    .map((result, at) => [texts[at] ?? '', result])
+    .filter(([text, result]) => text!.trim() && !isOpenLine(result));
+  return { columns: ['line', 'result'], rows: rows.slice(0, rowsShown), wordiest: '' };
+}
+
 /**
  * Returns the first results that are finished. It keeps the task's column, and those of the node's
  * that are filled.
@@ -102,7 +119,7 @@ export function resultsOf(head: string, task: Task, isWhole: boolean): Preview {
   const baseOf = (name: string) => name.replace(/_\d+$/, ''); // the node numbers a taken name
   const errorAt = sample.columns.map(baseOf).lastIndexOf('error');
   const isOpen = (row: string[]) =>
-    errorAt < 0 ? row[0]?.trim() === '[error: unfinished]' : row[errorAt] === 'unfinished';
+    errorAt < 0 ? isOpenLine(row[0]) : row[errorAt] === 'unfinished';
   const rows = sample.rows.filter((it) => !isOpen(it)).slice(0, rowsShown);
   const properties = (task.schema as { properties?: object } | null)?.properties ?? {};
   const added = ['result', 'model', 'error', ...Object.keys(properties)];

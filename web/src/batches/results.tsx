@@ -2,10 +2,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { words } from '../language.ts';
-import { batchResults } from '../node.ts';
+import { batchInput, batchResults } from '../node.ts';
 import { Alert } from '../saying.tsx';
 import { type Batch, hasEnded, linesEnded, resultsName, type Task } from './batch.ts';
-import { decoded, headBytes, type Preview, resultsOf } from './preview.ts';
+import { decoded, headBytes, pairsOf, type Preview, resultsOf } from './preview.ts';
 import { Table } from './table.tsx';
 
 const isWhole = ({ status }: Batch) => status === 'completed';
@@ -41,9 +41,9 @@ export function Download({ batch }: { batch: Batch }) {
   );
 }
 
-/** Reads no more of the results than their first rows need. */
-async function firstResults(id: string, task: Task): Promise<Preview> {
-  const reader = (await batchResults(id)).body!.getReader();
+/** Reads no more of a file than its first rows need. */
+async function startOf(reply: Promise<Response>, encoding?: string | null) {
+  const reader = (await reply).body!.getReader();
   const pieces: BlobPart[] = [];
   let size = 0;
   while (size <= headBytes) {
@@ -53,8 +53,16 @@ async function firstResults(id: string, task: Task): Promise<Preview> {
     size += value.length;
   }
   void reader.cancel();
-  const text = decoded(new Uint8Array(await new Blob(pieces).arrayBuffer()));
-  return resultsOf(text, task, size <= headBytes);
+  const bytes = new Uint8Array(await new Blob(pieces).arrayBuffer());
+  return { head: decoded(bytes, encoding ?? undefined), isWhole: size <= headBytes };
+}
+
+async function firstResults(batch: Batch, task: Task): Promise<Preview> {
+  const { head, isWhole } = await startOf(batchResults(batch.id));
+  // The results of plain lines lack their texts. A program may have deleted the file with those.
+  const input =
+    task.format === 'lines' && (await startOf(batchInput(batch), task.encoding).catch(() => null));
+  return input ? pairsOf(input.head, head, isWhole) : resultsOf(head, task, isWhole);
 }
 
 export function FirstResults({ batch, task }: { batch: Batch; task: Task }) {
@@ -67,15 +75,18 @@ export function FirstResults({ batch, task }: { batch: Batch; task: Task }) {
   useEffect(() => {
     let isCurrent = true;
     const show = (found: Preview) => isCurrent && setPreview(found);
-    if (isOpen) void attempt(() => firstResults(batch.id, task).then(show));
+    if (isOpen) void attempt(() => firstResults(batch, task).then(show));
     return () => void (isCurrent = false);
   }, [isOpen, stage]);
+  const headOf = task.format === 'lines' ? (name: string) => w.lineColumns[name] : undefined;
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{w.firstResults}</summary>
       <Alert failure={failure} />
       {preview?.rows.length === 0 && <p>{w.noFirstResults}</p>}
-      {!!preview?.rows.length && <Table label={w.firstResults} preview={preview} marked="result" />}
+      {!!preview?.rows.length && (
+        <Table label={w.firstResults} preview={preview} marked="result" headOf={headOf} />
+      )}
     </details>
   );
 }
