@@ -157,3 +157,19 @@ test('at 360 pixels, the chats are a list that folds', { skip }, async (t) => {
   await page.locator('.bubble').getByText('Chat 0').waitFor();
   assert.ok((await page.locator('.chats').boundingBox()).height < 64);
 });
+
+test('a chat that is opened on a phone calls up no keyboard', { skip }, async (t) => {
+  for (const options of [phone, {}]) {
+    const home = await household(t, [desk()], options);
+    const { page } = home;
+    const hasFocus = () => box(page).evaluate((it) => it === document.activeElement);
+    await exchange(home, 'Old?', 'Yes.');
+    await press(page, 'New chat');
+    await page.locator('.welcome').waitFor();
+    assert.ok(await hasFocus());
+    if (options === phone) await press(page, 'Chats (1)');
+    await press(page, 'Old?');
+    await page.locator('.bubble').waitFor();
+    assert.equal(await hasFocus(), options !== phone);
+  }
+});

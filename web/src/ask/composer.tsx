@@ -1,7 +1,7 @@
 // Where a question is written, with the settings for its answer.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { isBusy, put, questionAhead, stop } from '../asking.ts';
-import { shownId } from '../chats.ts';
+import { current, shownId } from '../chats.ts';
 import { devices } from '../devices/cluster.ts';
 import { attachments, isUploading, takeAttachments } from '../documents/attachments.ts';
 import { Attachments } from '../documents/chips.tsx';
@@ -13,7 +13,7 @@ import { Dial } from './dial.tsx';
 import { addFiles, addPasted, addPictures, canSee, draft, pictures } from './draft.ts';
 import { preparing, trouble } from './draft.ts';
 import { pastesFiles } from './drop_zone.tsx';
-import { isSend, once } from './keys.ts';
+import { isSend, isTouched, once } from './keys.ts';
 import { SystemChip } from './system_prompt.tsx';
 
 function sendDraft() {
@@ -104,7 +104,11 @@ export function Composer() {
   const area = useRef<HTMLTextAreaElement>(null);
   const models = devices.value.map((it) => `${it.model} ${it.state}`).join();
   useEffect(() => void seesPictures().then((sees) => (canSee.value = sees)), [models]);
-  useLayoutEffect(() => area.current?.focus(), [shownId.value, attachments.value.length]);
+  useLayoutEffect(() => {
+    // A phone's keyboard would cover the chat that the user has opened to read.
+    const isRead = current.value.turns.length > 0 && attachments.value.length === 0;
+    if (!isTouched.matches || !isRead) area.current?.focus();
+  }, [shownId.value, attachments.value.length]);
 
   const add = ({ currentTarget: input }: { currentTarget: HTMLInputElement }) => {
     trouble.value = '';

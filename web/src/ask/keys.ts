@@ -1,5 +1,5 @@
 /** Where fingers write, Enter begins a new line: such keyboards have no Shift+Enter. */
-const isTouched = matchMedia('(pointer: coarse)');
+export const isTouched = matchMedia('(pointer: coarse)');
 
 /**
  * Whether a key sends a text. While an input method composes characters, Enter chooses one; Safari
