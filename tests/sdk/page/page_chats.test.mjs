@@ -20,7 +20,7 @@ async function withTools(t, node) {
 
 async function give(page, content, news) {
   const file = { name: 'chats.json', mimeType: 'application/json', buffer: Buffer.from(content) };
-  await page.getByLabel('Import chats').setInputFiles(file);
+  await page.locator('.chat-tools input[type=file]').setInputFiles(file);
   await page.getByText(news).waitFor();
 }
 

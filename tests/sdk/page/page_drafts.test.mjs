@@ -153,6 +153,19 @@ test('at 360 pixels, the chats are a list that folds', { skip }, async (t) => {
     .evaluateAll((all) => all.map((it) => it.getBoundingClientRect().x));
   assert.deepEqual([places.length, new Set(places).size], [36, 1]);
   assert.ok(await page.locator('.chats').evaluate((it) => it.scrollWidth <= it.clientWidth));
+  const isSeen = (name) =>
+    page.getByRole('button', { name, exact: true }).evaluate((it) => {
+      const { x, y, width, height } = it.getBoundingClientRect();
+      return document.elementFromPoint(x + width / 2, y + height / 2) === it;
+    });
+  const tools = page.getByText('Move or keep chats');
+  await tools.click();
+  await tools.click();
+  await eventually(() => isSeen('Import chats'), 'the unfolded part is in view');
+  assert.ok(await isSeen('Chats (36)'), 'the button that folds the list stays in view');
+  const corners = (all) => all.map((it) => getComputedStyle(it).borderRadius);
+  const controls = page.locator('.chats :is([type=search], .unfold)');
+  assert.equal(new Set(await controls.evaluateAll(corners)).size, 1);
   await press(page, 'Chat 0');
   await page.locator('.bubble').getByText('Chat 0').waitFor();
   assert.ok((await page.locator('.chats').boundingBox()).height < 64);

@@ -246,7 +246,7 @@ test('formulas and numbers look right on a phone, also when imported', { skip },
   );
   await page.setViewportSize({ width: 1000, height: 700 });
   await page.getByText('Move or keep chats').click();
-  await page.getByLabel('Import chats').setInputFiles({ name: 'a.json', mimeType: '', buffer });
+  await page.locator('.chat-tools [type=file]').setInputFiles({ name: 'a', mimeType: '', buffer });
   await page.getByRole('button', { name: 'Imported', exact: true }).click();
   await page.getByText('[here](https://example.org/)').waitFor();
   await assertFormulas();

@@ -59,7 +59,7 @@ async function showTools(page) {
 }
 
 export async function exported(page) {
-  const button = (await showTools(page)).locator('button');
+  const button = (await showTools(page)).locator('button').first();
   const [download] = await Promise.all([page.waitForEvent('download'), button.click()]);
   return readFileSync(await download.path());
 }
@@ -69,6 +69,7 @@ export async function importFile(page, buffer) {
   const tools = await showTools(page);
   const input = tools.locator('input[type=file]');
   await input.setInputFiles({ name: 'chats.json', mimeType: 'application/json', buffer });
-  await eventually(async () => (await input.inputValue()) === '', 'the import ends');
-  return tools.locator('[aria-live]').textContent();
+  const news = () => tools.locator('[aria-live]').textContent();
+  await eventually(async () => !(await news()).startsWith('One moment'), 'the import ends');
+  return news();
 }

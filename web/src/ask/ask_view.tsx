@@ -12,6 +12,12 @@ import { once } from './keys.ts';
 import { TurnView } from './turn_view.tsx';
 import { Welcome } from './welcome.tsx';
 
+/** Scrolls to a part that is unfolded, because it may open below the list's edge. */
+function reveal({ target }: Event) {
+  if (target instanceof HTMLDetailsElement && target.open)
+    target.scrollIntoView({ block: 'nearest' });
+}
+
 function Chats() {
   const w = words.value;
   // Only a narrow screen folds the list.
@@ -22,7 +28,7 @@ function Chats() {
     setOpen(false);
   };
   return (
-    <nav class={isOpen ? 'chats open' : 'chats'} aria-label={w.chats}>
+    <nav class={isOpen ? 'chats open' : 'chats'} aria-label={w.chats} onToggleCapture={reveal}>
       <div class="first-row">
         <button onClick={() => show()}>{w.newChat}</button>
         <button class="unfold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { chats } from '../chats.ts';
+import { FileButton } from '../documents/file_button.tsx';
 import { listed, words } from '../language.ts';
 import { change, isLocal, look } from '../node.ts';
 import { isFull } from '../records.ts';
@@ -42,10 +43,9 @@ export function ChatTools() {
     event.preventDefault(); // the switch shows only what the node reports
     void follow(() => change('/murmur/chats', { keep: !keeps }));
   };
-  const take = async (input: HTMLInputElement) => {
-    const file = input.files?.[0];
-    if (file) setNews(await importAll(file));
-    input.value = '';
+  const take = ([file]: File[]) => {
+    setNews(w.oneMoment);
+    void importAll(file!).then(setNews);
   };
   return (
     <details
@@ -58,10 +58,7 @@ export function ChatTools() {
       <button onClick={() => void exportAll().then(setNews)} disabled={chats.value.length === 0}>
         {w.exportChats}
       </button>
-      <label>
-        {w.importChats}
-        <input type="file" accept=".json" onChange={(event) => void take(event.currentTarget)} />
-      </label>
+      <FileButton label={w.importChats} accept=".json" multiple={false} onFiles={take} />
       <small aria-live="polite">{news || w.exportHas}</small>
       {keeps !== undefined && (
         <>

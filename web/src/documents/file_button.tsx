@@ -7,13 +7,15 @@ interface Props {
   disabled?: boolean;
   /** Whether several files may be chosen, as is the default. */
   multiple?: boolean;
+  /** The endings of the files that are offered. */
+  accept?: string;
   onFiles: (files: File[]) => void;
   /** Is shown in place of the label. */
   children?: ComponentChildren;
 }
 
 /** A button that lets the user choose files. */
-export function FileButton({ label, onFiles, children, multiple = true, ...rest }: Props) {
+export function FileButton({ label, onFiles, children, multiple = true, accept, ...rest }: Props) {
   const input = useRef<HTMLInputElement>(null);
   const take = ({ currentTarget: it }: { currentTarget: HTMLInputElement }) => {
     const files = [...(it.files ?? [])];
@@ -31,7 +33,7 @@ export function FileButton({ label, onFiles, children, multiple = true, ...rest 
       >
         {children ?? label}
       </button>
-      <input ref={input} type="file" multiple={multiple} hidden onChange={take} />
+      <input ref={input} type="file" multiple={multiple} accept={accept} hidden onChange={take} />
     </>
   );
 }
