@@ -140,9 +140,9 @@ test('a library is deleted only after a question that counts its chats', { skip 
   const { node, page } = await start(t);
   const data = [{ id: 'library-house', name: 'house', files: 2, local: false }];
   node.documents.add('library-house');
+  // It is listed without a reload, as one that another tab has added.
   node.routes['GET /murmur/library'] = () => [200, { data }];
   node.routes['DELETE /murmur/library'] = () => [200, data.pop()];
-  await reload(page);
   await page.getByText('Libraries').click();
   await page.getByRole('button', { name: 'house (2)' }).click();
   await put(page, 'Where is the key?');

@@ -107,7 +107,7 @@ export function Libraries() {
     if (files.length) void work(update(files, (done, all) => setProgress(w.filesDone(done, all))));
   };
   return (
-    <details class="libraries">
+    <details class="libraries" onToggle={(event) => event.currentTarget.open && void refresh()}>
       <summary>{w.libraries}</summary>
       <ul>
         {libraries.value.map((it) => (
