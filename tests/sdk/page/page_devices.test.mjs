@@ -5,6 +5,7 @@ import axe from 'axe-core';
 import { open, put, skip } from '../support/browser.mjs';
 import { gossipNode, script } from '../support/murmur.mjs';
 import {
+  coded,
   desk,
   four,
   household,
@@ -29,6 +30,14 @@ test('a device that is kept from questions says so, and is not promised', { skip
   const ownWork = 'Takes no work from other devices.';
   const limits = await page.locator('.limit').allTextContents();
   assert.deepEqual(limits, [ownWork, ownWork, 'Is not allowed to see what is asked on desk.']);
+});
+
+test('the advice to arrange names the button of the page', { skip }, async (t) => {
+  const advice = coded('could_arrange', { model: 'oak' });
+  const { page } = await household(t, [desk({ adds: advice.text, adds_coded: advice })]);
+  await show(page, 'devices');
+  await page.getByText('with oak. See “Arrange the devices” below.').waitFor();
+  await page.getByRole('button', { name: 'Arrange the devices' }).waitFor();
 });
 
 test('a card says what its device is, knows and does', { skip }, async (t) => {

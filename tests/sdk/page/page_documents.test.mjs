@@ -341,7 +341,7 @@ test('plans that read are offered only with a document', { skip }, async (t) => 
   const { node, page } = await start(t);
   await page.getByText('More settings').click();
   const readAll = page.getByRole('radio', { name: /Read everything|read-all/ });
-  await page.getByRole('radio', { name: 'As in the paper' }).waitFor();
+  await page.getByRole('radio', { name: 'Pick one of the proposals' }).waitFor();
   assert.equal(await readAll.count(), 0);
   await attach(page, lease);
   await readAll.check();

@@ -83,7 +83,7 @@ export const en = {
   modelChoice: 'Model',
   anyModel: 'Let Murmur choose',
   otherPlans: 'Other plans',
-  planNames: {} as Record<string, string>,
+  planNames: { select: 'Pick one of the proposals' } as Record<string, string>,
 };
 
 export const hant: typeof en = {

@@ -24,6 +24,8 @@ const english = {
   better_member_away: '{node} knows more, but was away, so {writer} answered.',
   better_member_failed: '{node} knows more, but gave no answer, so {writer} answered.',
   // The node's English for these has names of the API, or flags.
+  could_arrange:
+    'These devices could answer better or sooner, with {model}. See “Arrange the devices” below.',
   outcome_too_long: 'had too little room',
   outcome_peer_failed: 'failed',
   outcome_engine_failed: 'had a failure of its model',
