@@ -65,6 +65,7 @@ test('a device leaves its cluster only after a question', { skip }, async (t) =>
   await button(page, 'Yes, leave this cluster').click();
   await button(page, 'Start a cluster').waitFor();
   assert.ok(!hasKey(desk.data));
+  assert.ok(await page.locator('.top nav').isHidden(), 'no view can be shown yet');
   await button(page, 'Start a cluster').click();
   await atModels(page);
   assert.ok(hasKey(desk.data));
