@@ -37,6 +37,7 @@ struct Target {
   Target(const Call& call, const Field& tool) {
     JsonReader arguments(call.arguments, kCallLimits);
     const Field properties = parameters_of(tool).child("properties");
+    bool takes_a_name = false;
     for (const std::string_view name : properties.keys()) {
       const Field property = properties.child(name);
       const std::string_view text = arguments.root().child(name).if_text().value_or("");
@@ -44,14 +45,16 @@ struct Target {
         all.append(texts.empty() ? "" : ", ").append(text);
         texts.emplace_back(text);
       }
-      may_be_named = may_be_named || (property.child("type").if_text() == "string" &&
+      takes_a_name = takes_a_name || (property.child("type").if_text() == "string" &&
                                       !property.child("enum").exists());
     }
+    const std::size_t required = parameters_of(tool).child("required").size();
+    is_bare = takes_a_name && arguments.root().keys().size() <= required;
   }
 
   std::vector<std::string> texts;  ///< in the schema's order, which begins with what matters most
   std::string all;
-  bool may_be_named = false;
+  bool is_bare = false;  ///< it could have a name, but has no optional argument at all
 };
 
 }  // namespace
@@ -170,7 +173,7 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
     return tried == acting() && !others.tools.empty() ? others : only_words();
   }
   if (!is_order) { return tried; }
-  if (target.texts.empty()) { return target.may_be_named ? naming() : tried; }
+  if (target.texts.empty()) { return target.is_bare ? naming() : tried; }
   if (is_in(folded(message_), target.texts.front())) { return tried; }
   const auto is_meant =
       holds([&](const std::string& it) { return questions.is_meant(target.all, it); });

@@ -266,6 +266,9 @@ TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
   EXPECT_EQ(played(R"({"player":"film"})").got, R"(pause{"player":"film"})");
   EXPECT_EQ(played(R"({"player":"radio"})").got, "No.");
   EXPECT_EQ(played("{}").got, "pause{}");
+  const Played timed(request, kHelped, {{.calls = {{"c", "pause", R"({"minutes":8})"}}}},
+                     {{"Pause", "request"}, {"pause: ", "changes"}});
+  EXPECT_EQ(timed.got, R"(pause{"minutes":8})");
 }
 
 TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
