@@ -143,9 +143,17 @@ Choice Decision::only_words() const {
                       : "(Answer in words, without a tool.)"};
 }
 
+/// Returns to the tool that was doubted, once, or else to words.
+Choice Decision::giving_up(const Choice& tried) const {
+  if (tried.doubted.empty() || std::ranges::count(tried.tools, tried.doubted) > 0) {
+    return only_words();
+  }
+  return {Choice::Kind::Calls, {tried.doubted}, tried.note, tried.doubted};
+}
+
 Choice Decision::after_refusal(const Choice& tried) const {
   if (!reviews()) { return {Choice::Kind::Words}; }
-  return tried == acting() && may_look() ? Choice{Choice::Kind::Calls, readers_} : only_words();
+  return tried == acting() && may_look() ? Choice{Choice::Kind::Calls, readers_} : giving_up(tried);
 }
 
 std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, const Field& tool,
@@ -157,22 +165,28 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
                message_);  // "now off"
   };
   const Target target(call, tool);
-  const bool is_order = intent_ == Intent::Command && changes(call);
-  // A model doubts a right tool if its few words do not cover a thing that the program lists, or if
-  // it is so general that it needs no argument.
-  const auto is_listed = [&](const std::string& it) { return is_in(programs_texts_, it); };
-  const bool is_likely = is_order ? std::ranges::any_of(target.texts, is_listed)
-                                  : parameters_of(tool).child("required").size() == 0;
-  const auto fits =
-      holds([&](const std::string& it) { return questions.fits(tool, it, is_likely); });
+  const bool is_general = parameters_of(tool).child("required").size() == 0;
+  const auto fits = holds([&](const std::string& it) {
+    if (call.name == tried.doubted) { return std::optional(true); }
+    return intent_ == Intent::Command ? questions.can_do(tool, it)
+                                      : questions.fits(tool, it, is_general);
+  });
   if (!fits) { return std::nullopt; }
+  if (!*fits && tried != acting()) { return giving_up(tried); }
   if (!*fits) {
     Choice others = acting();
     others.tools.insert(others.tools.end(), readers_.begin(), readers_.end());
     std::erase(others.tools, call.name);
-    return tried == acting() && !others.tools.empty() ? others : only_words();
+    // A model also doubts a right tool, if its few words do not cover a thing of the program's.
+    const auto is_listed = [&](const std::string& it) { return is_in(programs_texts_, it); };
+    if (std::ranges::any_of(target.texts, is_listed)) {
+      const auto may_fit = questions.fits(tool, message_, true);
+      if (!may_fit) { return std::nullopt; }
+      if (*may_fit) { others.doubted = call.name; }
+    }
+    return others.tools.empty() ? giving_up(others) : others;
   }
-  if (!is_order) { return tried; }
+  if (intent_ != Intent::Command || !changes(call)) { return tried; }
   if (target.texts.empty()) { return target.is_bare ? naming() : tried; }
   if (is_in(folded(message_), target.texts.front())) { return tried; }
   const auto is_meant =

@@ -21,6 +21,7 @@ struct Choice {
   Kind kind = Kind::Own;
   std::vector<std::string> tools = {};  ///< for Calls
   std::string_view note = {};           ///< for the model, after the last message
+  std::string doubted = {};             ///< the tool to return to, if none of the others is better
 
   friend bool operator==(const Choice&, const Choice&) = default;
 };
@@ -48,6 +49,7 @@ class Decision {
   [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
   [[nodiscard]] Choice acting() const;
   [[nodiscard]] Choice naming() const;
+  [[nodiscard]] Choice giving_up(const Choice& tried) const;
   [[nodiscard]] Choice only_words() const;
   [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,
                                               const Field& tool, Questions& questions) const;

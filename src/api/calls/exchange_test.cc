@@ -49,6 +49,7 @@ struct Played {
          std::map<std::string, std::string> opinions = {}) {
     opinions.emplace("unlock: ", "changes");
     opinions.emplace("look: ", "reads");
+    opinions.emplace("User: ", "yes");
     opinions.emplace("Tool: ", "yes");
     KnownTools known;
     Exchange exchange(request, means, known);
@@ -242,16 +243,27 @@ TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
 }
 
-TEST(Decision, AThingThatTheProgramListsOutweighsADoubtAboutTheToolButNotASureNo) {
-  const auto got = [](const std::string& listed, const char* opinion) {
+TEST(Decision, ADoubtedToolIsTakenForAListedThingIfNoOtherIsBetter) {
+  const auto got = [](const std::string& listed, const char* opinion, const Attempt& third) {
     return Played(chat("Open the front door", "", turn_with(kLook, listed)), kHelped,
-                  {{.calls = {kUnlock}}, {"I cannot."}, {"I cannot."}},
-                  {{"Open", "request"}, {"Tool: ", opinion}})
+                  {{.calls = {kUnlock}}, {}, third, {"Not at all."}},
+                  {{"Open", "request"}, {"User: ", "no"}, {"Tool: ", opinion}})
         .got;
   };
-  EXPECT_EQ(got("Doors: Front Door", "hardly"), kUnlocked);
-  EXPECT_EQ(got("Doors: Front Door", "no"), "I cannot.");
-  EXPECT_EQ(got("Doors: none", "hardly"), "I cannot.");
+  EXPECT_EQ(got("Doors: Front Door", "hardly", {.calls = {kUnlock}}), kUnlocked);
+  EXPECT_EQ(got("Doors: Front Door", "hardly", {}), "Not at all.");
+  EXPECT_EQ(got("Doors: Front Door", "no", {"I cannot."}), "I cannot.");
+  EXPECT_EQ(got("Doors: none", "yes", {"I cannot."}), "I cannot.");
+}
+
+TEST(Decision, AQuestionGetsNoCallOfAToolThatIsSurelyUnfit) {
+  const auto got = [](const char* opinion) {
+    return Played(chat("Is it shut?"), kHelped, {{.calls = {kLook}}, {"Perhaps."}},
+                  {{"Is", "question"}, {"Tool: ", opinion}})
+        .got;
+  };
+  EXPECT_EQ(got("hardly"), "look{}");
+  EXPECT_EQ(got("no"), "Perhaps.");
 }
 
 TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
@@ -276,9 +288,8 @@ TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
     return Played(chat("Show the front door"), kHelped, {first, {.calls = {kLook}}, {"I cannot."}},
                   {{"Show", "request"},
                    {"User: ", "same"},
-                   {"Tool: ", ""},
-                   {"Tool: unlock", "no"},
-                   {"Tool: look", about_looking}});
+                   {"User: Show the front door\nTool: unlock", "no"},
+                   {"User: Show the front door\nTool: look", about_looking}});
   };
   for (const Attempt& first : {Attempt{"I open it.", {kUnlock}}, Attempt{}}) {
     EXPECT_EQ(played(first, "yes").choice_of(1) + played(first, "yes").got,
@@ -289,7 +300,7 @@ TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
 
 TEST(Decision, AForcedCallWhoseReviewFailsIsLeftToTheModel) {
   const Played played(chat("Open the front door"), kHelped, {{.calls = {kUnlock}}, {"Sure?"}},
-                      {{"Open", "request"}, {"Tool: ", "perhaps"}});
+                      {{"Open", "request"}, {"User: ", "perhaps"}});
   EXPECT_EQ(played.choice_of(1) + played.got, "auto[]Sure?");
 }
 

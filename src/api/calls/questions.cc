@@ -62,9 +62,12 @@ constexpr auto kTools = std::to_array<Example>({
     {"CartPut: Put an item into the cart", "changes"},
 });
 
+constexpr std::string_view kAboutDeed =
+    "Can the tool do what the user asks for, or a part of it? Reply with yes or no.";
 constexpr std::string_view kAboutFit =
     "Is the tool made for what the user asks for? It may be used several times. Reply with yes or "
     "no.";
+constexpr std::size_t kDeedExamples = 9;  // the others are about information only
 constexpr auto kFits = std::to_array<Example>({
     {"Tool: city_distance: Returns the distance between two cities.\n"
      "User: How far is the moon?",
@@ -219,6 +222,21 @@ std::optional<bool> Questions::fits(const Field& tool, std::string_view message,
   const std::string text = "Tool: " + description_of(tool) + "\nUser: " + std::string(message);
   const auto* const odds = odds_for(question_with(kAboutFit, kFits, text, R"(["yes","no"])"));
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= least);
+}
+
+std::optional<bool> Questions::can_do(const Field& tool, std::string_view command) {
+  constexpr double kPossible = 0.125;
+  std::array<std::string, kDeedExamples> texts;
+  std::array<Example, kDeedExamples> examples;
+  for (std::size_t i = 0; i < kDeedExamples; ++i) {
+    const auto [text, word] = kFits.at(i);
+    const std::size_t gap = text.find('\n');
+    texts.at(i).append(text.substr(gap + 1)).append("\n").append(text.substr(0, gap));
+    examples.at(i) = {texts.at(i), word};
+  }
+  const std::string text = "User: " + std::string(command) + "\nTool: " + description_of(tool);
+  const auto* const odds = odds_for(question_with(kAboutDeed, examples, text, R"(["yes","no"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
 }
 
 std::optional<bool> Questions::is_meant(std::string_view target, std::string_view message) {

@@ -44,6 +44,8 @@ class Questions {
   /// Returns whether the tool is made for the message. With `is_likely`, only a sure "no" counts.
   [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message,
                                          bool is_likely);
+  /// Asks with the tool after the command, where a model minds the deed more than the subject.
+  [[nodiscard]] std::optional<bool> can_do(const Field& tool, std::string_view command);
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
 
