@@ -211,7 +211,7 @@ test('the page shows the samples of one device, and who joined them', { skip }, 
   await page.getByRole('checkbox', { name: /strongest device/ }).check();
   await put(page, question);
   await page.getByText(/attic made this from 2 proposals/).waitFor();
-  await page.getByRole('radio', { name: 'select' }).check(); // the page knows it only by its name
+  await page.getByRole('radio', { name: 'Pick one of the proposals' }).check();
   const sent = page.waitForRequest('**/v1/chat/completions');
   await put(page, question);
   assert.equal((await sent).postDataJSON().model, 'murmur:select');
