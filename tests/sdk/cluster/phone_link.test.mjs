@@ -177,7 +177,7 @@ test('a phone moves its chats from an HTTP link', { skip: skip || noBrowser }, a
 
   await phone.goto(await linkOf(desk));
   await phone.getByText('Move or keep chats').click();
-  await phone.getByLabel('Import chats').setInputFiles(await download.path());
+  await phone.locator('.chat-tools input[type=file]').setInputFiles(await download.path());
   await phone.getByText('Chats imported: 1. Already here: 0.').waitFor();
 });
 
