@@ -3,6 +3,7 @@
 #include <unicode/unistr.h>
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -44,6 +45,7 @@ struct Target {
       if (!text.empty()) {
         all.append(texts.empty() ? "" : ", ").append(text);
         texts.emplace_back(text);
+        keys.emplace_back(name);
       }
       takes_a_name = takes_a_name || (property.child("type").if_text() == "string" &&
                                       !property.child("enum").exists());
@@ -53,6 +55,7 @@ struct Target {
   }
 
   std::vector<std::string> texts;  ///< in the schema's order, which begins with what matters most
+  std::vector<std::string> keys;   ///< of these texts
   std::string all;
   bool is_bare = false;  ///< it could have a name, but has no optional argument at all
 };
@@ -124,6 +127,27 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   });
 }
 
+/// Returns the optional texts for which the conversation has no source. The call must name a thing
+/// of the program's without them.
+std::vector<std::string> Decision::guesses_in(const Call& call) const {
+  const auto tool = std::ranges::find(tools_, call.name, name_of);
+  if (tool == tools_.end() || !changes(call)) { return {}; }
+  const Target target(call, *tool);
+  if (target.texts.empty() || !is_in(programs_texts_, target.texts.front())) { return {}; }
+  const Field schema = parameters_of(*tool);
+  const auto required = schema.child("required").entries();
+  std::vector<std::string> guesses;
+  for (std::size_t i = 1; i < target.texts.size(); ++i) {
+    const std::string& key = target.keys[i];
+    if (!is_in(conversation_, key) && !is_in(folded(message_), target.texts[i]) &&
+        !schema.child("properties").child(key).child("enum").exists() &&
+        std::ranges::none_of(required, [&](const Field& it) { return it.if_text() == key; })) {
+      guesses.push_back(key);
+    }
+  }
+  return guesses;
+}
+
 /// Without its note, a small model fills each optional argument, with values that it makes up.
 Choice Decision::acting() const {
   return {Choice::Kind::Calls, changers_, "(Use as few arguments as possible.)"};
@@ -133,6 +157,24 @@ Choice Decision::acting() const {
 Choice Decision::naming() const {
   return {Choice::Kind::Calls, changers_,
           "(Name the thing that I mean in the call, if I have named one.)"};
+}
+
+/// Only the model can tell a made-up value from one that the user has given in other words.
+Choice Decision::without_guesses(const Choice& tried, const std::vector<Call>& calls) const {
+  if (tried.note != acting().note) { return tried; }
+  std::set<std::string> tools;
+  std::set<std::string> guesses;
+  for (const Call& call : calls) {
+    tools.insert(call.name);
+    for (std::string& it : guesses_in(call)) { guesses.insert(std::move(it)); }
+  }
+  std::string list;
+  for (const std::string& it : guesses) { list.append(list.empty() ? "" : ", ").append(it); }
+  if (list.empty()) { return tried; }
+  return {Choice::Kind::Calls,
+          {tools.begin(), tools.end()},
+          "(Leave out these arguments, unless I have asked for them: " + list + ".)",
+          tried.doubted};
 }
 
 /// Without its note, a small model says that it has done what it was asked to.
@@ -215,7 +257,7 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
     std::optional<Choice> next = checked(tried, call, *tool, questions);
     if (next != tried) { return next; }
   }
-  return tried;
+  return without_guesses(tried, calls);
 }
 
 }  // namespace murmur::calls

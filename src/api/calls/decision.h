@@ -20,7 +20,7 @@ struct Choice {
   };
   Kind kind = Kind::Own;
   std::vector<std::string> tools = {};  ///< for Calls
-  std::string_view note = {};           ///< for the model, after the last message
+  std::string note = {};                ///< for the model, after the last message
   std::string doubted = {};             ///< the tool to return to, if none of the others is better
 
   friend bool operator==(const Choice&, const Choice&) = default;
@@ -46,9 +46,11 @@ class Decision {
  private:
   [[nodiscard]] bool changes(const Call& call) const;
   [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
+  [[nodiscard]] std::vector<std::string> guesses_in(const Call& call) const;
   [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
   [[nodiscard]] Choice acting() const;
   [[nodiscard]] Choice naming() const;
+  [[nodiscard]] Choice without_guesses(const Choice& tried, const std::vector<Call>& calls) const;
   [[nodiscard]] Choice giving_up(const Choice& tried) const;
   [[nodiscard]] Choice only_words() const;
   [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,

@@ -167,7 +167,7 @@ Exchange::Step Exchange::judge() {
     if (!decision_ && choice_.kind == Choice::Kind::Calls) { return write({}); }
     if (!calls.empty() && means_.is_plan && !has_warned_ && repeats()) {
       has_warned_ = true;
-      return write({.note = kAboutRepeating});
+      return write({.note = std::string(kAboutRepeating)});
     }
     if (!calls.empty() && decision_) {
       std::optional<Choice> other = decision_->after(choice_, calls, questions_);

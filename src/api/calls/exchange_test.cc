@@ -236,11 +236,12 @@ TEST(Decision, ACallOnAnotherThingIsTakenBack) {
     return Played(request, kHelped, {{.calls = {kUnlock}}, {"I cannot."}}, opinions).got;
   };
   const std::string safe = chat("Open the safe", "", turn_with(kLook, "There is a front door."));
-  EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget: front door", "same"}}), kUnlocked);
-  EXPECT_EQ(got(safe, {{"User: Open the safe\nTarget", "other"}}), "I cannot.");
+  EXPECT_EQ(got(safe, {{"The assistant picked: front door", "right"}}), kUnlocked);
+  EXPECT_EQ(got(safe, {{"The assistant picked: front door", "wrong"}}), "I cannot.");
   const std::string follow_up = chat("Is the front door shut?", "", R"(,
       {"role":"assistant","content":"Yes."},{"role":"user","content":"Open it"})");
-  EXPECT_EQ(got(follow_up, {{"User: Open it", "other"}, {"User: Is the", "same"}}), kUnlocked);
+  const std::string said = "The assistant picked: front door\nThe user had said: ";
+  EXPECT_EQ(got(follow_up, {{said + "Open it", "wrong"}, {said + "Is the", "right"}}), kUnlocked);
 }
 
 TEST(Decision, ADoubtedToolIsTakenForAListedThingIfNoOtherIsBetter) {
@@ -273,7 +274,7 @@ TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
     return Played(
         request, kHelped,
         {{.calls = {{"c", "pause", "{}"}}}, {.calls = {{"c", "pause", arguments}}}, {"No."}},
-        {{"Pause", "request"}, {"pause: ", "changes"}, {"User: Pause the film\nTa", "other"}});
+        {{"Pause", "request"}, {"pause: ", "changes"}, {"The assistant picked", "wrong"}});
   };
   EXPECT_EQ(played(R"({"player":"film"})").got, R"(pause{"player":"film"})");
   EXPECT_EQ(played(R"({"player":"radio"})").got, "No.");
@@ -283,11 +284,34 @@ TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
   EXPECT_EQ(timed.got, R"(pause{"minutes":8})");
 }
 
+TEST(Decision, AModelMayThinkAgainAboutAnOptionalTextThatHasNoSource) {
+  const auto played = [](const std::string& message, const std::string& arguments) {
+    const Attempt guessing{.calls = {{"c", "lend", arguments}}};
+    return Played(R"({"messages":[{"role":"system","content":"Books: Emma. Shelf: 2."},
+        {"role":"user","content":")" + message + R"("}],"tools":[{"function":{"name":"sell"}},
+        {"function":{"name":"lend","parameters":{"required":["to"],"properties":{"book":{},"to":{},
+            "shelf":{},"branch":{},"term":{"enum":["week"]}}}}}]})",
+                  kHelped, {guessing, guessing},
+                  {{"Lend", "request"}, {"lend: ", "changes"}, {"sell: ", "changes"}});
+  };
+  const std::string guessed = R"({"book":"Emma","to":"Al","branch":"North"})";
+  const Played twice = played("Lend Emma to Al", guessed);
+  ASSERT_EQ(twice.sent.size(), 2U);
+  EXPECT_EQ(twice.choice_of(1), R"(required["lend"])");
+  EXPECT_NE(json::serialize(twice.sent[1]).find("asked for them: branch.)"), std::string::npos);
+  EXPECT_EQ(twice.got, "lend" + guessed);
+  EXPECT_EQ(played("Lend Emma to Al in the north", guessed).sent.size(), 1U);
+  for (const char* it : {R"({"book":"Emma","to":"Bo","shelf":"3","term":"week"})",
+                         R"({"book":"Faust","to":"Al","branch":"North"})"}) {
+    EXPECT_EQ(played("Lend Emma or Faust to Al", it).sent.size(), 1U) << it;
+  }
+}
+
 TEST(Decision, AfterAnUnfitToolOrARefusalTheOtherToolsGetOneChance) {
   const auto played = [](const Attempt& first, const char* about_looking) {
     return Played(chat("Show the front door"), kHelped, {first, {.calls = {kLook}}, {"I cannot."}},
                   {{"Show", "request"},
-                   {"User: ", "same"},
+                   {"User: ", ""},
                    {"User: Show the front door\nTool: unlock", "no"},
                    {"User: Show the front door\nTool: look", about_looking}});
   };

@@ -30,6 +30,7 @@ constexpr auto kMessages = std::to_array<Example>({
     {"Bitte lösche die Datei nicht.", "prohibition"},
     {"My boss wrote \"cancel the booking\" in his note.", "remark"},
     {"Would you mind stopping the upload?", "request"},
+    {"Mark invoice as paid", "request"},
     {"If the disk is full, empty the bin.", "if"},
     {"Que signifie « ferme la fenêtre » ?", "question"},
     {"I never told you to send it.", "prohibition"},
@@ -39,6 +40,7 @@ constexpr auto kMessages = std::to_array<Example>({
     {"Schreib Anna auf die Gästeliste.", "request"},
     {"Ayer le dije que imprimiera el informe.", "remark"},
     {"Buch den Flug, wenn er unter 90 Euro kostet.", "if"},
+    {"Continue Nightly Backup", "request"},
     {"Könntest du das Fenster minimieren?", "request"},
     {"Ne redémarre jamais le serveur.", "prohibition"},
     {"Write a poem that begins with \"Stop the clock\".", "question"},
@@ -106,32 +108,51 @@ constexpr auto kFits = std::to_array<Example>({
 });
 
 constexpr std::string_view kAboutTarget =
-    "Does the target mean the thing that the user speaks of? Reply with same or other.";
+    "An assistant often picks a similar thing when the one that the user asks for does not exist. "
+    "Check its work. Reply with right or wrong.";
 constexpr auto kTargets = std::to_array<Example>({
-    {"User: Restart the printer in the office.\n"
-     "Target: Laser Printer, Office",
-     "same"},
-    {"User: Starte den Scanner neu.\n"
-     "Target: Drucker",
-     "other"},
-    {"User: Apaga el portátil.\n"
-     "Target: Laptop",
-     "same"},
-    {"User: Delete the tax folder.\n"
-     "Target: Photo Folder",
-     "other"},
-    {"User: Cancel the table at the harbour.\n"
-     "Target: Dinner Booking, Harbour",
-     "same"},
-    {"User: Sperr die Kreditkarte.\n"
-     "Target: Kundenkarte",
-     "other"},
-    {"User: Pause the backup.\n"
-     "Target: Nightly Backup Job",
-     "same"},
-    {"User: Cierra la cuenta de Ana.\n"
-     "Target: Cuenta de Luis",
-     "other"},
+    {"The assistant picked: Laser Jet, Office\n"
+     "The user had said: Restart the printer in the office.",
+     "right"},
+    {"The assistant picked: Drucker, Büro\n"
+     "The user had said: Starte den Scanner neu.",
+     "wrong"},
+    {"The assistant picked: Office Printer, Office\n"
+     "The user had said: Restart the printer in the archive.",
+     "wrong"},
+    {"The assistant picked: Laptop\n"
+     "The user had said: Apaga el portátil.",
+     "right"},
+    {"The assistant picked: Photo Folder\n"
+     "The user had said: Delete the tax folder.",
+     "wrong"},
+    {"The assistant picked: Dinner Booking, Harbour\n"
+     "The user had said: Cancel the harbour table.",
+     "right"},
+    {"The assistant picked: Kundenkarte\n"
+     "The user had said: Sperr die Kreditkarte.",
+     "wrong"},
+    {"The assistant picked: Wall Screen, Lobby\n"
+     "The user had said: Stop the lobby video.",
+     "right"},
+    {"The assistant picked: Cuenta de Luis\n"
+     "The user had said: Cierra la cuenta de Ana.",
+     "wrong"},
+    {"The assistant picked: Backup-Server, Labor\n"
+     "The user had said: Stopp den Rechner im Labor.",
+     "right"},
+    {"The assistant picked: Company Van, Depot\n"
+     "The user had said: Book the truck.",
+     "wrong"},
+    {"The assistant picked: Editor, Desktop\n"
+     "The user had said: Make the text larger.",
+     "right"},
+    {"The assistant picked: Etikettendrucker, Versand\n"
+     "The user had said: Leere den Drucker im Lager.",
+     "wrong"},
+    {"The assistant picked: Mobiltelefon, Werkstatt\n"
+     "The user had said: Lad das Handy auf.",
+     "right"},
 });
 
 std::string question_with(std::string_view instruction, std::span<const Example> examples,
@@ -240,11 +261,13 @@ std::optional<bool> Questions::can_do(const Field& tool, std::string_view comman
 }
 
 std::optional<bool> Questions::is_meant(std::string_view target, std::string_view message) {
-  const std::string text = "User: " + std::string(message) +
-                           "\nTarget: " + std::string(utf8_prefix(target, kTextBytesMax));
+  constexpr double kPossible = 0.3;
+  const std::string text =
+      "The assistant picked: " + std::string(utf8_prefix(target, kTextBytesMax)) +
+      "\nThe user had said: " + std::string(message);
   const auto* const odds =
-      odds_for(question_with(kAboutTarget, kTargets, text, R"(["same","other"])"));
-  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= odds->back());
+      odds_for(question_with(kAboutTarget, kTargets, text, R"(["right","wrong"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
 }
 
 }  // namespace murmur::calls
