@@ -312,7 +312,8 @@ async function pageAttachments(t, release) {
 async function pageExport(t, release) {
   const page = await open(t, await serveReader(new Program(t, binary)));
   await page.getByText('Move or keep chats').click();
-  await page.locator('.chat-tools input[type=file]').setInputFiles(recorded(release, 'export.json'));
+  const field = page.locator('.chat-tools input[type=file]');
+  await field.setInputFiles(recorded(release, 'export.json'));
   await page.getByRole('button', { name: shed.question, exact: true }).click();
   await page.locator('.question').getByText(shed.name).waitFor();
   await page.locator('.document').getByText(shed.fact).first().waitFor();
