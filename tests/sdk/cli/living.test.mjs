@@ -128,7 +128,8 @@ test('a cloned member without its identity becomes a further device', async (t) 
   const members = join(board.data, 'members');
   await eventually(() => fs.existsSync(members), 'it notes the members');
   const copy = scratch(t);
-  fs.cpSync(board.data, copy, { recursive: true });
+  const isWritten = (path) => !path.endsWith('.new'); // the node may rename it at any time
+  fs.cpSync(board.data, copy, { recursive: true, filter: isWritten });
   fs.rmSync(join(copy, 'identity.pem'));
   await startProgram(t, 'clone', [binary, 'up', '--data', copy, ...onLoopback, ...echo]);
   assert.equal(new Set(await membersOf(desk, 3)).size, 3);
