@@ -19,6 +19,7 @@
 #include "answers/prompt/token_estimate.h"
 #include "base/numbers.h"
 #include "base/text.h"
+#include "documents/pdf/stacks.h"
 #include "documents/pdf/tables.h"
 #include "documents/text/characters.h"
 
@@ -98,7 +99,9 @@ std::string_view between(const PdfWord& first, const PdfWord& second) {
                                                                                             : "";
 }
 
-PdfLine line_of_words(std::span<const PdfWord> words) {
+}  // namespace
+
+PdfLine line_of(std::span<const PdfWord> words) {
   PdfLine line{words[0].text, words[0].box};
   const PdfWord* longest = words.data();
   for (std::size_t i = 1; i < words.size(); ++i) {
@@ -112,20 +115,9 @@ PdfLine line_of_words(std::span<const PdfWord> words) {
   line.first_word_width =
       needs_no_space(first_character(line.text)) ? 2 * line.size : words[0].box.width();
   line.text = with_usual_characters(in_reading_order(std::move(line.text)));
+  line.words.assign(words.begin(), words.end());
   return line;
 }
-
-/// Returns whether a figure has more than a space beside it. A typewriter's space is as wide as a
-/// letter.
-bool are_apart(const PdfWord& first, const PdfWord& second) {
-  const float gap = second.box.left - first.box.right;
-  const float letter = first.box.width() / static_cast<float>(first.text.size());
-  return gap > 0.36F * first.box.height() && std::abs(gap - letter) > 0.03F * letter &&
-         (is_figure(first.text) || is_figure(second.text)) && first.text.size() > 1 &&
-         second.text.size() > 1;
-}
-
-}  // namespace
 
 float Box::shared_height(const Box& other) const {
   return std::min(bottom, other.bottom) - std::max(top, other.top);
@@ -173,14 +165,8 @@ std::vector<PdfPage> PageCollector::finish() {
 
 void PageCollector::end_line() {
   if (words_.empty()) { return; }
-  const std::vector<PdfWord> words = std::exchange(words_, {});
-  PdfLine line = line_of_words(words);
+  PdfLine line = line_of(std::exchange(words_, {}));
   if (line.text.empty()) { return; }
-  for (std::size_t begin = 0, end = 1; end <= words.size(); ++end) {
-    if (end < words.size() ? !are_apart(words[end - 1], words[end]) : begin == 0) { continue; }
-    line.pieces.push_back(line_of_words(std::span(words).subspan(begin, end - begin)));
-    begin = end;
-  }
   tokens_ += prompt::estimated_tokens(line.text);
   if (std::exchange(begins_block_, false)) { pages_.back().emplace_back(); }
   pages_.back().back().lines.push_back(std::move(line));
@@ -212,6 +198,10 @@ bool ends_sentence(std::string_view text) {
          std::u32string_view::npos;
 }
 
+bool has_stop(std::string_view text) {
+  return ends_sentence(text) || contains(text, ". ") || contains(text, "。");
+}
+
 bool begins_item(const PdfLine& line) {
   const std::string_view word = std::string_view(line.text).substr(0, line.text.find(' '));
   return line.begins_item || (is_list_marker(word) && word.find_first_of("0123456789") != 0);
@@ -238,8 +228,9 @@ bool continues_sentence(const PdfLine& line, const PdfLine& next) {
   const bool is_below = gap > -0.3F * line.size && gap < 2 * line.size &&
                         next.box.left < line.box.left + 3 * line.size &&
                         next.box.right < line.box.right + 4 * line.size;
-  const bool is_next_column =
-      gap < 0 && next.box.left > line.box.right && next.box.shared_height(line.box) <= 0;
+  const bool is_next_column = gap < 0 && next.box.left > line.box.right &&
+                              next.box.shared_height(line.box) <= 0 &&
+                              (2 * next.box.width() > line.box.width() || has_stop(next.text));
   const char32_t first = first_character(next.text);
   if (line.box.width() > 25 * line.size && is_below && is_letter(first)) { return true; }
   return line.box.width() > 12 * line.size && (is_below || is_next_column) &&
@@ -331,7 +322,7 @@ void attach_markers(PdfPage& page) {
       if (line == nullptr) { continue; }
       line->text = std::exchange(marker.text, {}) + " " + line->text;
       line->begins_item = true;
-      line->pieces.clear();
+      line->words.clear();
     }
   }
   for (PdfBlock& block : page) {
@@ -366,7 +357,7 @@ void join_spaced_lines(PdfPage& page) {
     if (page[first].lines.size() != 1) { continue; }
     const std::vector<std::size_t> stack = stack_from(first, page);
     std::size_t running = 0;
-    bool has_stop = false;
+    bool has_stops = false;
     for (std::size_t i = 1; i < stack.size(); ++i) {
       const PdfLine& line = page[stack[i - 1]].lines[0];
       const PdfLine& next = page[stack[i]].lines[0];
@@ -375,10 +366,10 @@ void join_spaced_lines(PdfPage& page) {
           u_isupper(static_cast<UChar32>(letter)) == 0) {
         ++running;
       }
-      has_stop = has_stop || ends_sentence(next.text) || contains(next.text, ". ");
+      has_stops = has_stops || has_stop(next.text);
     }
     const bool is_interleaved = stack.back() - first >= stack.size();
-    if (!is_interleaved || !has_stop || 4 * running < stack.size()) { continue; }
+    if (!is_interleaved || !has_stops || 4 * running < stack.size()) { continue; }
     for (const std::size_t block : std::span(stack).subspan(1)) {
       page[first].lines.push_back(std::exchange(page[block].lines, {})[0]);
     }
@@ -391,12 +382,13 @@ struct Region {
   std::vector<bool> is_continued;  ///< for each line: the next one goes on with it
   Box box;                         ///< of its first block
   bool is_taken = false;
+  bool has_cells = false;  ///< although it looks like prose
 
   /// Prose has several long lines, most of which are wrapped.
   [[nodiscard]] bool is_prose() const {
     const auto wrapped = static_cast<std::size_t>(std::ranges::count(is_continued, true));
-    return lines[0].size == 0 ||
-           (wrapped >= 2 && 2 * wrapped >= lines.size() && box.width() > 12 * lines[0].size);
+    return lines[0].size == 0 || (!has_cells && wrapped >= 2 && 2 * wrapped >= lines.size() &&
+                                  box.width() > 12 * lines[0].size);
   }
   /// Does the same, but two lines are enough if a sentence runs from one into the other.
   [[nodiscard]] bool has_sentences() const {
@@ -405,16 +397,59 @@ struct Region {
              !is_figure(next.text);
     };
     return is_prose() ||
-           (std::ranges::adjacent_find(lines, is_broken) != lines.end() &&
+           (!has_cells && std::ranges::adjacent_find(lines, is_broken) != lines.end() &&
             std::ranges::count(is_continued, true) > 0 && ends_sentence(lines.back().text));
   }
 };
 
-std::vector<Region> regions_of(PdfPage page) {
+/// Long cells of about one width look like wrapped lines. They are cells if short texts stand on
+/// the same lines, and if no sentences run through those places.
+void find_long_cells(std::vector<Region>& regions) {
+  std::vector<Box> cells;
+  for (const Region& region : regions) {
+    for (const PdfLine& it : region.has_sentences() ? std::span<const PdfLine>() : region.lines) {
+      if (it.box.width() < 12 * it.size) { cells.push_back(it.box); }
+    }
+  }
+  for (Region& region : regions) {
+    if (!region.has_sentences()) { continue; }
+    const bool has_stops = std::ranges::any_of(region.lines, has_stop, &PdfLine::text);
+    std::size_t rows = 0;
+    std::size_t running = 0;
+    for (std::size_t i = 0; i < region.lines.size(); ++i) {
+      const PdfLine& line = region.lines[i];
+      const auto is_beside = [&](const Box& it) {
+        return std::min(std::abs(it.top - line.box.top), std::abs(it.bottom - line.box.bottom)) <
+                   0.15F * line.size &&
+               (it.right < region.box.left || it.left > region.box.right);
+      };
+      if (std::ranges::none_of(cells, is_beside)) { continue; }
+      const char32_t first = first_character(line.text);
+      const bool runs = i > 0 && has_stops && region.is_continued[i - 1] && is_letter(first) &&
+                        u_isupper(static_cast<UChar32>(first)) == 0 &&
+                        !ends_sentence(region.lines[i - 1].text);
+      ++(runs ? running : rows);
+    }
+    region.has_cells = rows >= 2 && rows > 3 * running && 4 * rows >= region.lines.size();
+  }
+}
+
+/// Returns whether a line is the first of several cells below a title.
+bool begins_row(const Box& title, const Box& line, const PdfPage& page) {
+  return std::ranges::any_of(page, [&](const PdfBlock& block) {
+    return std::ranges::any_of(block.lines, [&](const PdfLine& it) {
+      return it.box.is_level_with(line) && it.box.left > line.right && it.box.left < title.right;
+    });
+  });
+}
+
+std::vector<Region> regions_of(const PdfPage& page, bool is_searched) {
   std::vector<Region> regions;
-  for (PdfBlock& block : page) {
+  for (const PdfBlock& block : page) {
     const Box box = block.box();
-    if (!regions.empty() && continues_sentence(regions.back().lines.back(), block.lines[0])) {
+    const PdfLine* const last = regions.empty() ? nullptr : &regions.back().lines.back();
+    if (last != nullptr && continues_sentence(*last, block.lines[0]) &&
+        !(is_searched && begins_row(last->box, block.lines[0].box, page))) {
       regions.back().is_continued.back() = true;
     } else {
       regions.push_back({.box = box});
@@ -425,8 +460,9 @@ std::vector<Region> regions_of(PdfPage page) {
       region.is_continued.push_back(i + 1 < block.lines.size() &&
                                     is_wrapped(block.lines[i], block.lines[i + 1], box));
     }
-    std::ranges::move(block.lines, std::back_inserter(region.lines));
+    region.lines.insert(region.lines.end(), block.lines.begin(), block.lines.end());
   }
+  if (is_searched) { find_long_cells(regions); }
   return regions;
 }
 
@@ -623,8 +659,9 @@ std::vector<PdfParagraph> paragraphs_of(PdfPage page, const LineJoiner& joiner) 
   std::vector<Box> gutters;
   if (is_searched) {
     attach_markers(page);
+    part_into_stacks(page);
     join_spaced_lines(page);
-    const std::vector<Box> short_ones = gutters_between(regions_of(page));
+    const std::vector<Box> short_ones = gutters_between(regions_of(page, true));
     for (const Box& gutter : short_ones) {
       const auto covers = [&](const Box& it) {
         return it.left >= gutter.left && it.right <= gutter.right && it.shared_height(gutter) > 0;
@@ -633,7 +670,7 @@ std::vector<PdfParagraph> paragraphs_of(PdfPage page, const LineJoiner& joiner) 
       order_columns(page, gutters.emplace_back(whole_gutter(gutter, short_ones, page)));
     }
   }
-  std::vector<Region> regions = regions_of(std::move(page));
+  std::vector<Region> regions = regions_of(page, is_searched);
   std::vector<Region*> candidates;
   for (Region& region : regions) {
     // Prose beside other prose is a column of the page; beside short texts, it is a cell.

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <functional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,9 +36,11 @@ struct PdfLine {
   float size = 0;              ///< the height of most of its letters; 0 if it is not horizontal
   float first_word_width = 0;  ///< up to the first place where a line may break
   bool begins_item = false;    ///< a list's bullet or number was put before it
-  /// Its parts, if it has figures with more than a space beside them. In a table those are cells.
-  std::vector<PdfLine> pieces = {};
+  std::vector<PdfWord> words = {};  ///< by which a table may part it into cells; empty: it may not
 };
+
+/// Requires a word.
+[[nodiscard]] PdfLine line_of(std::span<const PdfWord> words);
 
 /// Lines that Poppler takes for one paragraph, or for one column of a table.
 struct PdfBlock {

@@ -94,6 +94,80 @@ TEST(Pdf, ReadsATableRowByRow) {
   EXPECT_EQ(source_of_file(pdf_of({page})).text, "Boat | Fee\nDinghy | 12\nYacht | 90");
 }
 
+TEST(Pdf, KeepsAColumnOfLongTextsInItsTable) {
+  const Texts steps{"Closure for an unknown time",  "Layoff for an unknown period",
+                    "Closure until the end of May", "Layoff until the end of June",
+                    "Closure of both the branches", "Layoff of the whole late shift"};
+  const Texts jobs{"12", "19", "26", "33", "40", "47"};
+  for (const bool is_first : {true, false}) {
+    std::string rows;
+    for (std::size_t i = 0; i < jobs.size(); ++i) {
+      rows += (i > 0 ? "\n" : "") +
+              (is_first ? steps[i] + " | " + jobs[i] : jobs[i] + " | " + steps[i]);
+    }
+    const std::string page =
+        lines_at(is_first ? 50 : 150, 50, steps) + lines_at(is_first ? 300 : 50, 50, jobs);
+    EXPECT_EQ(source_of_file(pdf_of({page})).text, rows);
+  }
+}
+
+TEST(Pdf, ProseBesideATableStaysProse) {
+  const Texts prose{"The harbour was built a long", "time ago, and it has grown a",
+                    "lot since then. Today it has", "room for boats of all sizes,",
+                    "and the fees for them are in", "the table on the right side."};
+  const std::string page = lines_at(50, 50, prose) +
+                           lines_at(300, 50, {"Boat", "Dinghy", "Yacht", "Ferry"}) +
+                           lines_at(400, 50, {"Fee", "12", "90", "400"});
+  const std::string text = source_of_file(pdf_of({page})).text;
+  EXPECT_TRUE(
+      text.starts_with("The harbour was built a long time ago, and it has grown a lot since"))
+      << text;
+  EXPECT_TRUE(text.ends_with("right side.\n\nBoat | Fee\nDinghy | 12\nYacht | 90\nFerry | 400"))
+      << text;
+}
+
+TEST(Pdf, PartsNamesOfNarrowColumnsButNotAMergedCell) {
+  const std::string page =
+      lines_at(50, 66, {"Branch", "North", "South"}, 10, 16) + lines_at(206, 50, {"Loans in May"}) +
+      lines_at(200, 66, {"Novels Comics Scores"}) + lines_at(218, 82, {"110", "111"}, 10, 16) +
+      lines_at(260, 82, {"220", "221"}, 10, 16) + lines_at(302, 82, {"330", "331"}, 10, 16);
+  const std::string text = source_of_file(pdf_of({page})).text;
+  EXPECT_TRUE(text.ends_with(
+      "Branch | Novels | Comics | Scores\nNorth | 110 | 220 | 330\nSouth | 111 | 221 | 331"))
+      << text;
+  EXPECT_NE(text.find("Loans in May"), text.npos) << text;
+}
+
+TEST(Pdf, JoinsTheLinesOfANameButNoRowOfTexts) {
+  const auto table = [](const std::string& label) {
+    return source_of_file(pdf_of({lines_at(50, 50, {"", label, "Bob", "Eve"}) +
+                                  lines_at(150, 50, {"Monday", "early", "8", "6"}) +
+                                  lines_at(250, 50, {"Friday", "late", "7", "5"})}))
+        .text;
+  };
+  EXPECT_EQ(table(""), "| Monday early | Friday late\nBob | 8 | 7\nEve | 6 | 5");
+  EXPECT_EQ(table("Ann"), "| Monday | Friday\nAnn | early | late\nBob | 8 | 7\nEve | 6 | 5");
+}
+
+TEST(Pdf, PartsABlockThatHasSeveralColumns) {
+  PdfBlock block;
+  const auto add = [&](const std::string& text, float left, float top) {
+    const PdfWord word{text, {left, top, left + (6 * static_cast<float>(text.size())), top + 10}};
+    block.lines.push_back(line_of({&word, 1}));
+  };
+  add("A title that spans the whole of the table.", 50, 0);
+  for (const float top : {12.0F, 24.0F, 36.0F}) {
+    add("Name", 50, top);
+    add("Town", 110, top);
+    add("59", 200, top);
+  }
+  const std::vector<PdfParagraph> paragraphs = paragraphs_of({block}, LineJoiner({}));
+  ASSERT_EQ(paragraphs.size(), 2U);
+  EXPECT_EQ(paragraphs[0].text, block.lines[0].text);
+  ASSERT_EQ(paragraphs[1].rows.size(), 3U);
+  EXPECT_EQ(paragraphs[1].rows[2].size(), 3U);
+}
+
 TEST(Pdf, AmountsStayUnderTheirNamesAlsoOnTheNextPage) {
   const auto row = [](int top, const std::string& what, int left, const std::string& amount) {
     return lines_at(50, top, {what}) + lines_at(left, top, {amount});

@@ -3,9 +3,11 @@
 #include <unicode/uchar.h>
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <iterator>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -150,11 +152,12 @@ std::vector<float> sorted_gaps(const PdfRows& rows) {
 
 /// A line overlaps one that is centred beside it by more than this.
 constexpr float kOverlap = -0.3F;
+/// Gaps that differ by less are meant to be equal.
+constexpr float kSame = 0.07F;
 
 /// Returns the gap below which two lines belong to one cell. Those are the closest lines of a
 /// table, if its rows stand further apart.
 float gap_within_cells(const PdfRows& rows) {
-  constexpr float kSame = 0.07F;
   const std::vector<float> gaps = sorted_gaps(rows);
   const auto closest = std::ranges::upper_bound(gaps, kOverlap);
   if (closest == gaps.end() || *closest > 0.35F) { return kOverlap; }
@@ -200,9 +203,35 @@ bool extends(const Grid::Row& above, const Grid::Row& line, std::optional<bool> 
   return is_close.value_or(is_prose && texts < filled && (line[0].empty() || goes_on));
 }
 
+/// Returns whether a line above a table's figures goes on with the names above it. It may also be a
+/// row of texts, or have the names within a group of columns.
+bool extends_names(const Grid::Row& above, const Grid::Row& line, bool is_close) {
+  const auto is_lower = [](const std::string& it) {
+    return !it.empty() && u_islower(static_cast<UChar32>(first_character(it))) != 0;
+  };
+  bool has_more = false;
+  bool is_below = false;
+  bool goes_on = false;
+  for (std::size_t i = 1; i < line.size(); ++i) {
+    has_more = has_more || (!line[i].empty() && above[i].empty());
+    is_below = is_below || (!line[i].empty() && !above[i].empty());
+    // The name of a group has no other name in the next column.
+    goes_on =
+        goes_on || (!above[i].empty() && (is_lower(line[i]) || (i > 1 && !above[i - 1].empty())));
+  }
+  const bool has_label = !line[0].empty() && (above[0].empty() || !is_lower(line[0]));
+  return has_more ? goes_on : is_below && (is_close || !has_label);
+}
+
 Grid grid_in(const Columns& columns, const PdfRows& rows, const LineJoiner& joiner) {
   const float close = gap_within_cells(rows);
   const float wide = wide_gap(rows);
+  const auto body = static_cast<std::size_t>(std::ranges::find_if(rows, has_figure) - rows.begin());
+  const std::vector<float> gaps = sorted_gaps({rows.begin() + static_cast<int>(body), rows.end()});
+  const auto is_merged = [&](const PdfLine& it) {
+    return std::ranges::count_if(columns, [&](const Column& one) { return one.overlaps(it.box); }) >
+           1;
+  };
   std::vector<Grid::Row> cells;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     Grid::Row line(columns.size());
@@ -217,7 +246,10 @@ Grid grid_in(const Columns& columns, const PdfRows& rows, const LineJoiner& join
 
     const auto is_close =
         close > kOverlap || gap < close ? std::optional(gap < close) : std::nullopt;
-    if (i > 0 && gap <= wide && extends(cells.back(), line, is_close)) {
+    const bool has_names = i > 0 && i < body && !gaps.empty() &&
+                           std::ranges::none_of(rows[i - 1], is_merged) &&
+                           extends_names(cells.back(), line, gap < gaps[gaps.size() / 2] - kSame);
+    if (i > 0 && gap <= wide && (has_names || extends(cells.back(), line, is_close))) {
       for (std::size_t at = 0; at < line.size(); ++at) {
         if (!line[at].empty()) { joiner.append(cells.back()[at], line[at]); }
       }
@@ -236,22 +268,85 @@ Grid grid_in(const Columns& columns, const PdfRows& rows, const LineJoiner& join
   return grid;
 }
 
+/// Returns whether a figure has more than a space beside it. A typewriter's space is as wide as a
+/// letter.
+bool are_apart(const PdfWord& first, const PdfWord& second) {
+  const float gap = second.box.left - first.box.right;
+  const float letter = first.box.width() / static_cast<float>(first.text.size());
+  return gap > 0.36F * first.box.height() && std::abs(gap - letter) > 0.03F * letter &&
+         (is_figure(first.text) || is_figure(second.text)) && first.text.size() > 1 &&
+         second.text.size() > 1;
+}
+
+/// Returns a line in parts, which end between the words for which `parts` holds.
+PdfRow parts_of(const PdfLine& line, const auto& parts) {
+  PdfRow all;
+  std::span<const PdfWord> rest = line.words;
+  for (auto last = std::ranges::adjacent_find(rest, parts); last != rest.end();
+       last = std::ranges::adjacent_find(rest, parts)) {
+    all.push_back(line_of({rest.begin(), last + 1}));
+    rest = {last + 1, rest.end()};
+  }
+  all.push_back(all.empty() ? line : line_of(rest));
+  return all;
+}
+
+/// Parts each text that has the cells of several narrow columns. Unlike the words of a merged cell,
+/// those stand apart, or each is flush with its column or in its middle.
+void part_at_columns(PdfRows& rows) {
+  const Columns columns = columns_of(list_of({&rows}));
+  const auto column_at = [&](const Box& box) -> const Column* {
+    const auto overlaps = [&](const Column& it) { return it.overlaps(box); };
+    return std::ranges::count_if(columns, overlaps) == 1 ? &columns[column_of(columns, box)]
+                                                         : nullptr;
+  };
+  const auto is_flush = [&](const PdfLine& it) {
+    const float left = it.box.left - column_at(it.box)->left;
+    const float right = it.box.right - column_at(it.box)->right;
+    return std::min({std::abs(left), std::abs(right), std::abs(left + right) / 2}) < 0.1F * it.size;
+  };
+  const auto are_close = [](const PdfLine& a, const PdfLine& b) {
+    return b.box.left - a.box.right < 0.36F * a.size;
+  };
+  for (PdfRow& row : rows) {
+    for (const PdfLine& text : std::exchange(row, {})) {
+      const PdfRow parts = parts_of(text, [&](const PdfWord& a, const PdfWord& b) {
+        return column_at(b.box) != nullptr &&
+               column_of(columns, a.box) != column_of(columns, b.box);
+      });
+      const bool are_cells =
+          std::ranges::all_of(parts, [&](const PdfLine& it) { return column_at(it.box); }) &&
+          (std::ranges::all_of(parts, is_flush) ||
+           std::ranges::adjacent_find(parts, are_close) == parts.end());
+      if (are_cells) {
+        row.insert(row.end(), parts.begin(), parts.end());
+      } else {
+        row.push_back(text);
+      }
+    }
+  }
+}
+
 }  // namespace
 
-std::vector<PdfRows> tables_of(std::vector<PdfLine> lines) {
+PdfRows rows_of(std::vector<PdfLine> lines) {
   std::ranges::stable_sort(lines, {}, [](const PdfLine& it) { return it.box.top; });
   PdfRows rows;
   for (PdfLine& line : lines) {
     if (rows.empty() || !rows.back()[0].box.is_level_with(line.box)) { rows.emplace_back(); }
-    if (line.pieces.empty()) {
-      rows.back().push_back(std::move(line));
-    } else {
-      std::ranges::move(line.pieces, std::back_inserter(rows.back()));
-    }
+    rows.back().push_back(std::move(line));
   }
   for (PdfRow& row : rows) {
     std::ranges::stable_sort(row, {}, [](const PdfLine& it) { return it.box.left; });
   }
+  return rows;
+}
+
+std::vector<PdfRows> tables_of(std::vector<PdfLine> lines) {
+  for (const PdfLine& line : std::exchange(lines, {})) {
+    std::ranges::move(parts_of(line, are_apart), std::back_inserter(lines));
+  }
+  PdfRows rows = rows_of(std::move(lines));
   const float wide = wide_gap(rows);
   std::vector<PdfRows> blocks;
   for (PdfRow& row : rows) {
@@ -263,6 +358,7 @@ std::vector<PdfRows> tables_of(std::vector<PdfLine> lines) {
     if (tables.empty() || !share_columns(tables.back(), block)) { tables.emplace_back(); }
     std::ranges::move(block, std::back_inserter(tables.back()));
   }
+  std::ranges::for_each(tables, part_at_columns);
   return tables;
 }
 

@@ -13,6 +13,9 @@ namespace murmur::extract {
 using PdfRow = std::vector<PdfLine>;
 using PdfRows = std::vector<PdfRow>;
 
+/// Returns the lines that are level with each other, from the top.
+[[nodiscard]] PdfRows rows_of(std::vector<PdfLine> lines);
+
 /// Returns the lines from the top, as several tables if a gap parts rows with other columns.
 [[nodiscard]] std::vector<PdfRows> tables_of(std::vector<PdfLine> lines);
 
