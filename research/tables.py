@@ -108,6 +108,8 @@ def mark_of(record: Json) -> str:
     # After "No number", only the model's own reading counts.
     answer = record["answer"]
     answer = answer if reading.get("found", True) else answer.rpartition("\n\n")[2]
+    if reading.get("other_result"):  # Of two results, the first is marked.
+        answer = answer.partition("\n\n")[2]
     lines = [it["cells"] for it in reading.get("result", [])]
     if wanted is None:
         is_right = not lines and bool(DECLINES.search(answer) or DECLINES_IN_CHINESE.search(answer))

@@ -30,6 +30,7 @@ WARNINGS = {
     "table_same_query",
     "table_nothing_counted",
     "table_other_reading",
+    "table_longer_words",
     "table_units_mixed",
     "number_doubted",
     "others_disagreed",

@@ -80,6 +80,15 @@ double fit_of(const std::vector<table::Place>& places, const document::Collectio
   return fit;
 }
 
+std::vector<ResultLine> plain_lines(const table::Outcome& outcome) {
+  std::vector<ResultLine> lines;
+  for (const std::vector<table::Outcome::Value>& line : outcome.lines) {
+    lines.emplace_back();
+    for (const table::Outcome::Value& value : line) { lines.back().cells.push_back(value.plain); }
+  }
+  return lines;
+}
+
 class Computing final : public Machine {
  public:
   explicit Computing(InquiryPtr inquiry) : inquiry_(std::move(inquiry)) {}
@@ -295,7 +304,7 @@ class Computing final : public Machine {
     }
     if (!best_->doubts.empty()) { inquiry_->note(best_->doubts.front()); }
     const table::Statement statement = statement_of(*best_);
-    is_worded_ = statement.is_short() && !run.plan.formed && !run.obstacle();
+    is_worded_ = statement.is_short() && !is_undecided_ && !run.plan.formed && !run.obstacle();
     if (is_worded_) {
       writing_.start(
           *inquiry_,
@@ -313,7 +322,7 @@ class Computing final : public Machine {
       return it.fault.empty() && it.advice.empty();
     };
     const bool has_first = best_->fault.empty();
-    if (has_first && second.fault.empty() && agree(best_->outcome, second.outcome)) {
+    if (has_first && second.fault.empty() && agree(*best_, second)) {
       if (opinion_->node == inquiry_->leader().name) { return; }  // that shows too little
       best_->doubts.clear();
       agreeing_ = 2;
@@ -327,6 +336,7 @@ class Computing final : public Machine {
     } else if (is_sound(second) &&
                (second.doubts.empty() || !has_first || !best_->doubts.empty())) {
       std::string other = opinion_->node;
+      is_undecided_ = is_sound(*best_) && best_->doubts.size() == second.doubts.size();
       if (!is_sound(*best_) || best_->doubts.size() > second.doubts.size()) {
         std::swap(*best_, second);
         other = inquiry_->leader().name;
@@ -350,7 +360,9 @@ class Computing final : public Machine {
         table::misnomer_in(document::comparable(said), best_->formula, best_->outcome, sheet_)
             .empty();
     Finding finding = finding_of(*best_, is_apt ? said : "");
-    if (second_reading_) {
+    if (is_undecided_) {
+      begin_with_both(second_reading_->second, finding);
+    } else if (second_reading_) {
       const auto& [node, second] = *second_reading_;
       const Sentence line = say("table_second_reading", node, in_words(second.formula));
       finding.opening = finding.opening + "\n\n" + table::translated(line, language_) +
@@ -359,6 +371,15 @@ class Computing final : public Machine {
     finding.reason = say("table_computed", agreeing_);
     end_with(inquiry_, std::move(finding), run, orders);
     return false;
+  }
+
+  void begin_with_both(const table::Verdict& other, Finding& finding) {
+    ReadingReport& report = inquiry_->report;
+    report.other_result = plain_lines(other.outcome);
+    report.opening =
+        say("table_two_results", statement_of(*best_).result(), in_words(best_->formula),
+            statement_of(other).result(), in_words(other.formula));
+    finding.opening = table::translated(report.opening, language_) + "\n\n" + finding.opening;
   }
 
   /// A model may still find a fact in the rows, or in the prose beside them. It may not calculate.
@@ -455,12 +476,11 @@ class Computing final : public Machine {
       return word != words.end() && word->begin < row.span.end;
     });
     if (unsure > 0) { inquiry_->note(say("table_rows_unsure", unsure)); }
+    inquiry_->report.result = plain_lines(outcome);
     std::vector<Sentence> first;
-    for (const std::vector<table::Outcome::Value>& line : outcome.lines) {
-      ResultLine& plain = inquiry_->report.result.emplace_back();
-      for (const table::Outcome::Value& value : line) {
-        plain.cells.push_back(value.plain);
-        if (&line == outcome.lines.data()) { first.emplace_back(value.shown); }
+    if (!outcome.lines.empty()) {
+      for (const table::Outcome::Value& value : outcome.lines[0]) {
+        first.emplace_back(value.shown);
       }
     }
     const Sentence rows = outcome.rows.size() == 1 ? say("table_one_row")
@@ -472,7 +492,8 @@ class Computing final : public Machine {
     const table::Statement statement = statement_of(verdict);
     Finding finding{.opening = table::translated(say("table_calculated", words, rows), language_)};
     if (statement.is_short()) {
-      finding.opening = statement.sentence(said) + "\n\n" + finding.opening + statement.arrow();
+      finding.opening = (is_undecided_ ? "" : statement.sentence(said) + "\n\n") + finding.opening +
+                        statement.arrow();
     } else {
       finding.items = lines_text(outcome, query, sheet, language_);
     }
@@ -512,7 +533,8 @@ class Computing final : public Machine {
   Instant patience_;                                                      // with that
   std::optional<std::pair<std::string, table::Verdict>> second_reading_;  // and its node
   unsigned agreeing_ = 1;
-  bool is_worded_ = false;  // the leader was asked for a sentence
+  bool is_worded_ = false;     // the leader was asked for a sentence
+  bool is_undecided_ = false;  // between the two queries
   bool was_advised_ = false;
   bool said_none_ = false;
   bool has_chat_ = true;

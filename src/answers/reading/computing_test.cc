@@ -38,10 +38,10 @@ TEST(Computing, ComparesTheQueryOfAnIdleDevice) {
     return text.substr(0, text.find("\n\n|")) + " " + run.notes();
   };
   const char* const most = "SELECT MAX(amount) FROM t WHERE region = 'North';";
-  EXPECT_TRUE(told(most).ends_with(
-      "→ 14\n\nnode-1 calculated instead: Greatest amount where region is North → 9 The question "
-      "was read in two ways. Check which you mean."))
-      << told(most);
+  EXPECT_EQ(told(most),
+            "There are two results: 14 (Sum of amount where region is North), or 9 (Greatest "
+            "amount where region is North).\n\nCalculated: Sum of amount where region is North "
+            "(2 rows) → 14 The question was read in two ways. Check which you mean.");
   EXPECT_TRUE(told(most, 1).ends_with("→ 14 "));
   EXPECT_TRUE(told("SELECT region, SUM(amount) FROM t WHERE region = 'North';").ends_with("→ 14 "));
   EXPECT_TRUE(told("DROP").ends_with("→ 14 "));
@@ -54,12 +54,14 @@ TEST(Computing, ALoneDeviceWritesTheSecondQueryItself) {
     int asked = 0;
     const std::string text =
         run.play([&](const Seen&) { return Reply{++asked == 2 ? second : kNorthSum}; });
-    EXPECT_TRUE(text.starts_with("The result is 14.")) << text;
-    return run.notes();
+    const std::vector<ResultLine>& other = run.report().other_result;
+    EXPECT_EQ(text.starts_with("The result is 14."), other.empty()) << text;
+    EXPECT_EQ(run.report().result.at(0).cells.at(0), "14");
+    return (other.empty() ? "" : other[0].cells.at(0) + ": ") + run.notes();
   };
   EXPECT_EQ(notes(kNorthSum), "");
-  EXPECT_TRUE(
-      notes("SELECT MAX(amount) FROM t WHERE region = 'North';").ends_with("which you mean."));
+  EXPECT_EQ(notes("SELECT MAX(amount) FROM t WHERE region = 'North';"),
+            "9: The question was read in two ways. Check which you mean.");
   EXPECT_TRUE(notes("NONE").ends_with("Check the calculation."));
 }
 

@@ -67,6 +67,7 @@ struct ReadingReport {
   std::vector<ResultLine> result = {};  ///< of a calculation on a table
   std::string embedder = {};            ///< the model that searched by meaning; empty: none did
   std::string language = {};            ///< of the chat, as language_of() names it
+  std::vector<ResultLine> other_result = {};  ///< of a second calculation that is just as likely
 };
 
 /// Comes whenever a node begins or ends some parts, if the client watches (TraceLevel::Stream).

@@ -71,6 +71,7 @@ constexpr auto kReadingMembers = [](auto& report, const auto& member) {
   member("notes", report.notes);
   member("opening", report.opening);
   member("result", report.result, kLineMembers);
+  member("other_result", report.other_result, kLineMembers);
   member_or_null(member, "embedder", report.embedder);
   member_or_null(member, "language", report.language);
 };

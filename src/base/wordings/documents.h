@@ -188,6 +188,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_sorted", "{what}, by {column}"},
     {"table_first", "{what}, the first {count}"},
     {"table_answer", "The result is {result}."},
+    {"table_two_results", "There are two results: {result} ({query}), or {other} ({other_query})."},
     {"table_calculated", "Calculated: {query} ({rows})"},
     {"table_second_reading", "{node} calculated instead: {query}"},
     {"table_one_row", "1 row"},
@@ -215,6 +216,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"table_most_negative", "If you mean the largest negative {column}, that is {value}."},
     {"table_word_unused", "Some rows have “{word}”, but the calculation does not use it. Check "
                           "that."},
+    {"table_longer_words", "Left out, because they have the word only inside a longer one: "
+                           "{cells}. With them, the result is {result}. Check which you mean."},
     {"table_other_reading",
      "Read the other way, the result is {result}. Check which you mean."},
     {"table_total_guessed",

@@ -145,6 +145,7 @@ export const hant = {
   table_sorted: '{what}，依 {column} 排序',
   table_first: '{what}，前 {count} 個',
   table_answer: '結果是 {result}。',
+  table_two_results: '有兩種結果：{result}（{query}），或 {other}（{other_query}）。',
   table_calculated: '計算方式：{query}（{rows}）',
   table_second_reading: '{node} 的算法不同：{query}',
   table_one_row: '1 列',
@@ -164,6 +165,8 @@ export const hant = {
   table_both_signs: '這個結果是 {positive} 與 {negative} 相抵後得出的。請確認兩者都要計入。',
   table_most_negative: '如果你指的是絕對值最大的負{column}，那是 {value}。',
   table_word_unused: '有些列含有「{word}」，但計算沒有用到它。請核對。',
+  table_longer_words:
+    '以下內容只在更長的詞裡含有該詞，因此未計入：{cells}。計入後結果是 {result}。請確認你要哪一種。',
   table_other_reading: '換一種讀法，結果是 {result}。請確認你要哪一種。',
   table_total_guessed: '「{row}」這類列被當作合計或餘額，沒有計入。',
   table_total_counted: '「{row}」這類列已計入，但可能是合計或餘額。',
@@ -375,6 +378,7 @@ export const hans: typeof hant = {
   table_sorted: '{what}，按 {column} 排序',
   table_first: '{what}，前 {count} 个',
   table_answer: '结果是 {result}。',
+  table_two_results: '有两种结果：{result}（{query}），或 {other}（{other_query}）。',
   table_calculated: '计算方式：{query}（{rows}）',
   table_second_reading: '{node} 的算法不同：{query}',
   table_one_row: '1 行',
@@ -394,6 +398,8 @@ export const hans: typeof hant = {
   table_both_signs: '这个结果是 {positive} 与 {negative} 相抵后得出的。请确认两者都要计入。',
   table_most_negative: '如果你指的是绝对值最大的负{column}，那是 {value}。',
   table_word_unused: '有些行含有“{word}”，但计算没有用到它。请核对。',
+  table_longer_words:
+    '以下内容只在更长的词里含有该词，因此未计入：{cells}。计入后结果是 {result}。请确认你要哪一种。',
   table_other_reading: '换一种读法，结果是 {result}。请确认你要哪一种。',
   table_total_guessed: '“{row}”这类行被当作合计或余额，没有计入。',
   table_total_counted: '“{row}”这类行已计入，但可能是合计或余额。',

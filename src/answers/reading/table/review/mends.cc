@@ -137,6 +137,39 @@ Verdict split_value(const Case& it) {
   return {.notes = notes, .formula = made.formula};
 }
 
+Verdict keep_whole_words(const Case& it) {
+  constexpr std::size_t kNamedMax = 3;
+  std::vector<Sentence> longer;
+  std::vector<Sentence> doubts;
+  Verdict made = with_selections(it, [&](Condition& one) {
+    if (one != containing(one.column, one.text()) ||
+        one.text().find_first_of("%_") != one.value.npos) {
+      return;
+    }
+    Condition word = one;
+    word.is_word = true;
+    const std::vector<bool> loose = texts_that_fit(one);
+    std::vector<bool> is_known = texts_that_fit(word);
+    // If no cell has the whole word, the model wants a part of one, such as a stem.
+    const bool is_part = std::ranges::count(is_known, true) == 0;
+    if (is_part && !stands_in(one.key(), it.question.key)) { return; }
+    for (const std::uint32_t row : it.outcome.rows) {
+      const auto text = one.column->cells[row];
+      if (!loose[text] || is_known[text]) { continue; }
+      is_known[text] = true;
+      const std::string cell = one.column->line(row);
+      if (is_part) { doubts.push_back(say("table_name_guessed", cell)); }
+      if (!is_part && longer.size() < kNamedMax) { longer.emplace_back("“" + cell + "”"); }
+    }
+    if (!is_part && loose != texts_that_fit(word)) { one = word; }
+  });
+  made.doubts = std::move(doubts);
+  if (longer.empty()) { return made; }
+  const auto with_them = difference_of(outcome_of(made.formula, it.sheet), it.outcome);
+  if (!with_them.empty()) { made.notes = {say("table_longer_words", longer, with_them)}; }
+  return made;
+}
+
 Verdict undo_own_refunds(const Case& it) {
   const Query& first = it.formula.queries[0];
   const Column* const spending = it.sheet.spending();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "answers/language/words.h"
 #include "answers/reading/table/review/rules.h"
@@ -16,8 +17,8 @@ constexpr std::array kRules{
     // Which rows count.
     skip_copies, skip_failed, keep_ties,
     // The values in its conditions.
-    move_value, widen_to_word, split_value, unknown_value, unnamed_year, unnamed_value,
-    longer_value,
+    move_value, widen_to_word, split_value, keep_whole_words, unknown_value, unnamed_year,
+    unnamed_value, longer_value,
     // Its arithmetic.
     undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, unnamed_factor,
     sum_of_balance, senseless_pair, part_currencies, subtract_refunds,
@@ -61,7 +62,10 @@ Verdict after_rules(const Question& question, std::string_view reply, Dialect di
     Verdict found = rule(now);
     if (!found.fault.empty()) {
       found.formula = all.formula;
-      if (all.outcome.lines.empty()) { found.notes = all.outcome.notes; }
+      if (all.outcome.lines.empty()) {
+        found.notes = all.outcome.notes;
+        found.notes.insert(found.notes.end(), all.notes.begin(), all.notes.end());
+      }
       return found;
     }
     if (!found.formula.queries.empty() && found.formula != all.formula) {
@@ -99,6 +103,21 @@ Sentence with_columns(SentenceCode<1> code, const Sheet& sheet) {
     if (&sheet.origin_of(it) == &it && names.size() < kListedMax) { names.push_back(it.name); }
   }
   return say(code, names);
+}
+
+bool agree(const Verdict& one, const Verdict& other) {
+  const auto rows_of = [](const Outcome& it) {
+    return it.is_extreme ? std::set{it.rows[0]} : std::set(it.rows.begin(), it.rows.end());
+  };
+  const auto are_twins = [](Item a, Item b) {
+    return a.column != b.column && a.column->origin == b.column->origin &&
+           a.column->origin != SIZE_MAX;  // of arithmetic on cells
+  };
+  const std::vector<Item>& items = one.formula.queries[0].items;
+  const bool has_twins =
+      std::ranges::find_first_of(items, other.formula.queries[0].items, are_twins) != items.end();
+  return agree(one.outcome, other.outcome,
+               has_twins && rows_of(one.outcome) == rows_of(other.outcome));
 }
 
 Verdict review(const Question& question, std::string_view reply) {

@@ -45,6 +45,10 @@ struct Verdict {
 /// result, or if another reading of the sheet or the query gives another one.
 [[nodiscard]] Verdict review(const Question& question, std::string_view reply);
 
+/// Returns whether two queries without a fault give one result. Its signs may differ only if one
+/// takes the sizes of the other's amounts, as spending does, and of the same rows.
+[[nodiscard]] bool agree(const Verdict& one, const Verdict& other);
+
 /// Returns why a result cannot be the mean or the share that a comparable() text calls it, in words
 /// for a model; else an empty text.
 [[nodiscard]] std::string misnomer_in(std::string_view text, const Formula& formula,

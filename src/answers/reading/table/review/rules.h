@@ -22,6 +22,7 @@ Rule keep_ties;          ///< LIMIT cuts off nothing that ties with the last lin
 Rule move_value;         ///< the right value in the wrong column
 Rule widen_to_word;      ///< a word or one whole cell, where all cells with that word are meant
 Rule split_value;        ///< a value that joins the table's word for a thing with the question's
+Rule keep_whole_words;   ///< "%rent%" does not mean "current"; gives the result with such cells
 Rule undo_own_refunds;   ///< a model's attempt to subtract refunds from the very rows that it sums
 Rule use_meter_steps;    ///< SUM() or MAX() - MIN() of a meter's readings is the sum of its steps
 Rule take_last_balance;  ///< the balance of several rows is the one at their end
@@ -37,7 +38,7 @@ Rule unnamed_factor;  ///< likewise a number in the arithmetic
 Rule unused_value;    ///< a cell, number or month of the question that the query lacks
 Rule unused_word;     ///< likewise a word that some cells have
 Rule unused_column;   ///< likewise one of several columns of numbers
-Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too, and "%paid%" finds "unpaid"
+Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too
 
 // sense.cc looks at its operations.
 Rule sum_of_balance;

@@ -326,18 +326,12 @@ Verdict longer_value(const Case& it) {
     for (const std::vector<Condition>& list : query.where) {
       const Column& column = *list[0].column;
       const std::string key = list[0].key();
-      const bool is_exact = list[0].test == Condition::Test::Is;
-      if (list.size() > 1 || (!is_exact && !stands_in(key, it.question.key))) { continue; }
-      const bool has_word =
-          std::ranges::any_of(column.keys, [&](auto& one) { return stands_in(key, one); });
-      const auto other = std::ranges::find_if(column.keys, [&](const std::string& one) {
-        return is_exact ? one != key && stands_in(key, one)
-                        : has_word && one.find(key) != one.npos && !stands_in(key, one);
-      });
+      if (list.size() > 1 || list[0].test != Condition::Test::Is) { continue; }
+      const auto other = std::ranges::find_if(
+          column.keys, [&](const std::string& one) { return one != key && stands_in(key, one); });
       if (other == column.keys.end()) { continue; }
       const std::string& text = column.texts[static_cast<std::size_t>(other - column.keys.begin())];
-      if (is_exact) { made.notes.push_back(say("table_word_unused", text)); }
-      if (list[0].value.starts_with('%')) { made.notes.push_back(say("table_name_guessed", text)); }
+      made.notes.push_back(say("table_word_unused", text));
     }
   }
   return made;

@@ -1,12 +1,14 @@
 #include "answers/reading/table/run/outcome.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
 #include <numeric>
 #include <set>
 #include <utility>
 
+#include "answers/language/characters.h"
 #include "answers/language/words.h"
 #include "base/text.h"
 
@@ -42,6 +44,30 @@ bool is_like(std::string_view text, std::string_view pattern) {
     }
   }
   return pattern.find_first_not_of('%') == pattern.npos;
+}
+
+/// Returns whether a word or a number ends between two texts. Scripts without capitals have no
+/// spaces, or write particles onto their words, so a word of theirs may end anywhere.
+bool is_boundary(std::string_view before, std::string_view after) {
+  if (before.empty() || after.empty()) { return true; }
+  return !(moa::is_digit(before.back()) && moa::is_digit(after[0])) &&
+         !(moa::has_case(moa::last_code_point(before).code) &&
+           moa::has_case(first_code_point(after).code));
+}
+
+bool has_whole(std::string_view text, std::string_view word) {
+  constexpr std::array<std::string_view, 5> kPlurals{"", "s", "es", "n", "en"};
+  for (std::size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
+    const auto ends_with = [&](std::string_view plural) {
+      const std::size_t end = at + word.size() + plural.size();
+      return text.substr(at + word.size()).starts_with(plural) &&
+             is_boundary(text.substr(0, end), text.substr(end));
+    };
+    if (is_boundary(text.substr(0, at), word) && std::ranges::any_of(kPlurals, ends_with)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /// Skips the rows without a value, and is NaN if that leaves none.
@@ -333,7 +359,7 @@ class Calculation {
   Outcome outcome_;
 };
 
-bool is_same(const Outcome::Value& a, const Outcome::Value& b) {
+bool have_one_size(const Outcome::Value& a, const Outcome::Value& b) {
   const auto size = [](const std::string& it) { return it.substr(it.starts_with('-') ? 1 : 0); };
   return size(a.plain) == size(b.plain) || size(a.shown) == size(b.shown);
 }
@@ -342,9 +368,11 @@ bool is_same(const Outcome::Value& a, const Outcome::Value& b) {
 
 std::vector<bool> texts_that_fit(const Condition& condition) {
   const Column& column = *condition.column;
-  const std::string key = document::comparable(condition.value);
+  const std::string key =
+      condition.is_word ? condition.key() : document::comparable(condition.value);
   const auto fits = [&](std::size_t text) {
     using enum Condition::Test;
+    if (condition.is_word) { return has_whole(column.keys[text], key); }
     if (condition.test == Like) { return is_like(column.keys[text], key); }
     if (key.empty()) { return (text == 0) == (condition.test == Is); }
     if (column.kind == Column::Kind::Text) {
@@ -440,7 +468,7 @@ Outcome outcome_of(const Formula& formula, const Sheet& sheet) {
 std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other) {
   const auto line =
       std::ranges::mismatch(outcome.lines, other.lines, [&](const auto& a, const auto& b) {
-        return std::ranges::equal(a, b, is_same);
+        return std::ranges::equal(a, b, have_one_size);
       }).in2;
   std::vector<Sentence> values;
   if (line != other.lines.end()) {
@@ -453,8 +481,11 @@ std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other
   return values;
 }
 
-bool agree(const Outcome& one, const Outcome& other) {
-  const auto is_within = [](const Outcome& part, const Outcome& whole) {
+bool agree(const Outcome& one, const Outcome& other, bool ignores_signs) {
+  const auto is_same = [&](const Outcome::Value& a, const Outcome::Value& b) {
+    return ignores_signs ? have_one_size(a, b) : a.plain == b.plain || a.shown == b.shown;
+  };
+  const auto is_within = [&](const Outcome& part, const Outcome& whole) {
     if (part.is_extreme && part.rows.size() > 1 && whole.rows == Rows{part.rows[0]}) {
       return true;
     }

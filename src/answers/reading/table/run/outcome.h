@@ -44,7 +44,7 @@ struct Outcome {
 /// Returns the first thing that `other` says differently, apart from signs; empty if there is none.
 [[nodiscard]] std::vector<Sentence> difference_of(const Outcome& outcome, const Outcome& other);
 
-/// Returns whether two outcomes differ at most in their order, in signs, and by further columns.
-[[nodiscard]] bool agree(const Outcome& one, const Outcome& other);
+/// Returns whether two outcomes differ at most in their order, and by further columns.
+[[nodiscard]] bool agree(const Outcome& one, const Outcome& other, bool ignores_signs);
 
 }  // namespace murmur::table

@@ -39,6 +39,7 @@ struct Condition {
   std::string value = {};    ///< empty: an empty cell. With Like, % and _ are SQL's wildcards.
   double number = 0;         ///< the value, for a column of numbers or dates
   std::vector<Query> inner;  ///< none, or one whose result plus `number` is the value
+  bool is_word = false;      ///< Like wants a whole word or its plural. Only a rule sets it.
 
   /// Return the value without wildcards at its ends, and the comparable() form of that.
   [[nodiscard]] std::string text() const;

@@ -306,12 +306,56 @@ TEST(TableQuestion, EachMeasureHasItsOwnRows) {
                   .starts_with("42 900 4 /"));
 }
 
+TEST(TableQuestion, AWordMatchesWholeWordsAndTheirPlurals) {
+  const auto sum = [](const std::string& cells, const std::string& where) {
+    return judged("text,amount\n" + cells + "Other,7000\n", "How much for " + where,
+                  "SELECT SUM(amount) FROM t WHERE text " + where);
+  };
+  const std::string bank = "Rent May,800\nGas bill,61\nCurrent account fee,7\nRents (old),30\n";
+  EXPECT_TRUE(sum(bank, "IN ('rent', 'gas')").starts_with("891 /"));
+  EXPECT_TRUE(sum(bank, "IN ('rent', 'gas')")
+                  .ends_with("“Current account fee”. With them, the result is 898. Check which "
+                             "you mean."));
+  EXPECT_TRUE(sum("Miete Garage,50\nKaltmiete,600\nMieten 2025,9\n", "LIKE '%Miete%'")
+                  .starts_with("59 / Left out, because they have the word only inside a longer "
+                               "one: “Kaltmiete”. With them, the result is 659."));
+  EXPECT_TRUE(sum("газ за май,5\nмагазин,30\n", "LIKE '%газ%'").starts_with("5 /"));
+  EXPECT_EQ(sum("五月房租,5\n房租押金,30\n", "LIKE '%房租%'"), "35");
+  EXPECT_EQ(sum("Rent-May,5\nrent2026,30\n", "LIKE '%rent%'"), "35");
+  EXPECT_TRUE(sum("Kaltmiete,5\nWarmmiete,30\n", "LIKE '%miete%'")
+                  .starts_with("35 / The question does not name “Kaltmiete”"));
+}
+
+TEST(TableQuestion, OppositeSignsAgreeOnlyForSpending) {
+  const Sheet sheet = sheet_from({document::test::named(
+      "a.csv",
+      document::test::table_of("day,shop,amount\n2025-03-01,Aldi,-10\n2025-03-09,Lidl,-30\n"
+                               "2025-04-02,Aldi,-20\n2025-04-05,Pay,30\n2025-04-09,Spar,-7\n",
+                               ','))});
+  const auto do_agree = [&](const std::string& one, const std::string& other) {
+    const Question question("How much?", "", sheet);
+    const Verdict first = review(question, "SELECT " + one + ";");
+    const Verdict second = review(question, "SELECT " + other + ";");
+    EXPECT_EQ(first.fault.text() + second.fault.text(), "");
+    return agree(first, second);
+  };
+  const std::string spent = "SUM(spending) FROM t WHERE shop = 'Aldi'";
+  const std::string spar = "(SELECT SUM(amount) FROM t WHERE shop = 'Spar')";
+  const std::string lidl = "(SELECT SUM(amount) FROM t WHERE shop = 'Lidl')";
+  EXPECT_TRUE(do_agree(spent, "SUM(amount) FROM t WHERE shop = 'Aldi'"));
+  EXPECT_TRUE(do_agree("MAX(spending) FROM t", "MIN(amount) FROM t"));
+  EXPECT_FALSE(do_agree(spent, "SUM(amount) FROM t WHERE shop = 'Lidl'"));
+  EXPECT_FALSE(do_agree("MAX(amount) FROM t", "MIN(amount) FROM t"));
+  EXPECT_FALSE(do_agree(spar + " - " + lidl, lidl + " - " + spar));
+}
+
 TEST(TableQuestion, WarnsOfAWordThatIsFoundWithinAnother) {
   const auto of = [](const char* question, const std::string& word) {
     return judged("state,amount\nPaid,3\nUnpaid,50\nPaid late,9\n", question,
                   "SELECT SUM(amount) FROM t WHERE state LIKE '%" + word + "%'");
   };
-  EXPECT_TRUE(of("What was paid?", "paid").starts_with("62 / The question does not name “Unpaid”"));
+  EXPECT_TRUE(of("What was paid?", "paid")
+                  .ends_with("“Unpaid”. With them, the result is 62. Check which you mean."));
   EXPECT_EQ(of("What was late?", "late"), "9");
 }
 

@@ -24,7 +24,8 @@ class Statement {
   /// Returns the reply if it gives the result, and no other number, name or unit than those of the
   /// question, the headers and the result's rows; else a sentence of code's.
   [[nodiscard]] std::string sentence(std::string_view reply) const;
-  /// Returns " → " and the result, or its beginning.
+  /// Returns the result, or its beginning.
+  [[nodiscard]] const std::string& result() const { return result_; }
   [[nodiscard]] std::string arrow() const { return " → " + result_; }
 
  private:
