@@ -18,6 +18,7 @@ import importlib
 import json
 import pathlib
 import random
+import re
 import sys
 import time
 from typing import Any
@@ -121,6 +122,7 @@ def main() -> None:
     add("--sets", nargs="+", choices=SETS, default=SETS, help="default: all")
     add("--count", type=int, default=50, help="cases of each set, up to half of it; default: 50")
     add("--seed", type=int, default=1, help="of the shuffle; default: 1")
+    add("--only", default="", metavar="REGEX", help="ask only the cases with such an id")
     add("--tune", action="store_true", help="take the cases from the half for tuning")
     add("--cache", type=pathlib.Path, default=sources.CACHE, help="for the source")
     add("--git", type=pathlib.Path, help=f"a local clone of {BFCL.url}")
@@ -134,7 +136,7 @@ def main() -> None:
             for case in sample(benchmark.cases(name), args.count, args.seed, args.tune):
                 for way in args.ask:
                     trial = f"{origin['model']}/{way.name}/{part}/{case['id']}"
-                    if trial in finished:
+                    if trial in finished or not re.search(args.only, case["id"]):
                         continue
                     record = {"trial": trial, **origin, "set": part, "way": way.name}
                     record |= {"id": case["id"], "expected": case["expected"]}
