@@ -27,13 +27,13 @@ export default defineConfig(({ command }) => ({
       ],
     },
   },
-  esbuild: { jsx: 'automatic', jsxImportSource: 'preact' },
+  oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   build: {
     target: ['es2022', 'safari15'],
     assetsDir: '',
     assetsInlineLimit: 0, // the content security policy allows no data: scripts or styles
     modulePreload: false,
     reportCompressedSize: true,
-    rollupOptions: { output: { inlineDynamicImports: true } },
+    rolldownOptions: { output: { codeSplitting: false } },
   },
 }));

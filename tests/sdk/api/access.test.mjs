@@ -45,7 +45,7 @@ function getBySecureHttp(url, ca) {
 test('a node with keys answers those who show one, with both SDKs', async (t) => {
   const node = await startNode(t, 'a', [...plays(t), '--api-key-file', keyFile(t)]);
   const openai = (apiKey) =>
-    new OpenAI({ baseURL: `${node.url}/v1`, apiKey, maxRetries: 0, fetch });
+    new OpenAI({ baseURL: `${node.url}/v1`, apiKey, maxRetries: 0 });
   const answer = await openai(key).chat.completions.create(ask('Why?'));
   assert.equal(answer.choices[0].message.content, 'forty-two');
   const stranger = openai('wrong-wrong-wrong-wrong');

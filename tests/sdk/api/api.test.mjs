@@ -24,7 +24,7 @@ const endlessArgs = ['--model', endlessModel, '--ctx', '65536', '--threads', '1'
 const startSolo = (t, ...more) =>
   startNode(t, 'solo', ['--model', tinyModel(1), ...engineArgs, ...more]);
 const anthropic = (node) =>
-  new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0, fetch });
+  new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0 });
 
 /** Retries once, because a bare llama-server may close a kept connection just as it is used. */
 function post(url, path, body) {

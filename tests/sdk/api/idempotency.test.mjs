@@ -102,7 +102,7 @@ test('a key with another request is an error in the form of its API', async (t) 
   const reused = { status: 422, code: 'idempotency_key_reused' };
   await assert.rejects(chat(node.client, 'b', keyed('k')), reused);
   await assert.rejects(node.client.responses.create(inBackground('a'), keyed('k')), reused);
-  const anthropic = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0, fetch });
+  const anthropic = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0 });
   const refused = await anthropic.messages.create(local('a'), keyed('k')).catch((error) => error);
   assert.deepEqual([refused.status, refused.error.type], [422, 'error']);
   assert.equal(engine.count, 1);
@@ -167,7 +167,7 @@ test('the official SDKs send no key by themselves, so nothing is stored', async 
   const { node } = await start(t);
   await node.client.chat.completions.create(local('a'));
   await node.client.responses.create({ input: 'a' });
-  await new Anthropic({ baseURL: node.url, apiKey: 'none', fetch }).messages.create(
+  await new Anthropic({ baseURL: node.url, apiKey: 'none' }).messages.create(
     ask('a', { max_tokens: 9 }),
   );
   assert.ok(!isOnDisk(node, 'Answer '));

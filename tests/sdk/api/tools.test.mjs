@@ -136,7 +136,7 @@ test('each of several answers has its own call', async (t) => {
 
 test("Anthropic's SDK gets a block of tool use, and its result is answered", async (t) => {
   const node = await caller(t);
-  const client = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0, fetch });
+  const client = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0 });
   const tools = [{ name: 'add', description: 'adds', input_schema: parameters }];
   const body = { model: 'local', max_tokens: 400, messages: question, tools };
   for (const tool_choice of [{ type: 'auto' }, { type: 'any' }]) {

@@ -64,7 +64,7 @@ test('each API brings a file and gets its sources', async (t) => {
   });
 
   await t.test("Anthropic's message has citations", async () => {
-    const { messages } = new Anthropic({ baseURL: desk.url, apiKey: 'none', maxRetries: 0, fetch });
+    const { messages } = new Anthropic({ baseURL: desk.url, apiKey: 'none', maxRetries: 0 });
     const source = { type: 'text', media_type: 'text/plain', data: notes };
     const blocks = [{ type: 'document', title: 'Notes', source }, text(question)];
     const request = ask(blocks, { model, max_tokens: 100 });
@@ -77,7 +77,7 @@ test('each API brings a file and gets its sources', async (t) => {
   });
 
   await t.test("Anthropic's text is guarded beside tools, in a later turn too", async () => {
-    const { messages } = new Anthropic({ baseURL: desk.url, apiKey: 'none', maxRetries: 0, fetch });
+    const { messages } = new Anthropic({ baseURL: desk.url, apiKey: 'none', maxRetries: 0 });
     const tools = [{ name: 'send_mail', input_schema: { type: 'object' } }];
     const sources = [
       { type: 'text', media_type: 'text/plain', data: fact },

@@ -84,7 +84,7 @@ test("a finished batch's text leaves the disk with its last file", async (t) => 
 
 test("Anthropic's client keeps files, and gets citations in its own units", async (t) => {
   const node = await storingNode(t, rules);
-  const { beta } = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0, fetch });
+  const { beta } = new Anthropic({ baseURL: node.url, apiKey: 'none', maxRetries: 0 });
   const citationsOf = async (source, more) => {
     const blocks = [{ type: 'document', source, ...more }, question];
     const request = ask(blocks, { model: 'murmur', max_tokens: 99 });

@@ -5,7 +5,6 @@ import { eventually, scratch, script, startNode } from './murmur.mjs';
 
 export const chatRoute = '/v1/chat/completions';
 
-/** Returns OpenAI's client with its own fetch, because Node's cannot send this SDK's forms. */
 export const clientOf = (node, apiKey = 'none') =>
   new OpenAI({ baseURL: `${node.url}/v1`, apiKey, maxRetries: 0 });
 

@@ -118,9 +118,7 @@ For each function call, return a json object within <tool_call></tool_call> XML 
 export class Node {
   constructor(name, child, url, log) {
     Object.assign(this, { name, child, url, log });
-    // Use Node's own fetch: under Debian 12's Node.js 18, this SDK's (node-fetch 2) reports a
-    // "Premature close" at the end of any chunked answer, from any server.
-    this.client = new OpenAI({ baseURL: `${url}/v1`, apiKey: 'none', maxRetries: 0, fetch });
+    this.client = new OpenAI({ baseURL: `${url}/v1`, apiKey: 'none', maxRetries: 0 });
   }
 
   async health() {
