@@ -42,7 +42,7 @@ function(murmur_best_level variable)
     try_run(MURMUR_LEVEL_EXIT MURMUR_LEVEL_COMPILES
       SOURCES ${folder}/engine_level.cc ${folder}/print_engine_level.cc
       CMAKE_FLAGS "-DINCLUDE_DIRECTORIES=${PROJECT_SOURCE_DIR}/src"
-      CXX_STANDARD 20
+      CXX_STANDARD 23
       RUN_OUTPUT_VARIABLE printed)
     if(MURMUR_LEVEL_COMPILES AND MURMUR_LEVEL_EXIT EQUAL 0)
       set(MURMUR_BEST_LEVEL ${printed} CACHE INTERNAL "The engine's level for this machine")

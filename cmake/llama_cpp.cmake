@@ -50,7 +50,7 @@ set(ENV{GIT_DIR} ${MURMUR_LLAMA_CPP_DIR}/.git)
 execute_process(COMMAND ${MURMUR_GIT} rev-parse --short=7 HEAD
   OUTPUT_VARIABLE llama_cpp_commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 block()
-  set(CMAKE_CXX_STANDARD 17)  # llama.cpp's own; the standard headers take longer to compile as C++20
+  set(CMAKE_CXX_STANDARD 17)  # llama.cpp's own; the standard headers take longer to compile as C++23
   # EXCLUDE_FROM_ALL: only what `murmur` links is built.
   add_subdirectory(${murmur_llama_cpp} ${CMAKE_BINARY_DIR}/llama.cpp EXCLUDE_FROM_ALL)
 endblock()

@@ -3,7 +3,7 @@
 #   cmake -DRELEASE=0.3.0 -DROOT=FOLDER -DOUT=FOLDER -P write_version.cmake
 #
 # writes OUT/murmur_build_version.h and OUT/package_version.cmake, each only if its text changes.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # What the program and its package are made from.
 set(source_folders apps cmake models packaging src web/public web/src)

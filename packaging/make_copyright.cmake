@@ -7,7 +7,7 @@
 # LLAMA_CPP is empty for a build without the engine. -DTARGET_DIR adds the libraries of a release,
 # and -DVULKAN=FOLDER or -DMETAL=FOLDER a backend for GPUs.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 function(add_notice title text)
   string(REPEAT "=" 80 line)

@@ -25,23 +25,22 @@ LLAMA_CPP_SHA512+=61b12b92c5c6f06d134dbeaf68a6004b61812a32ee99a3d04ffda221ab55c5
 source "$ROOT/scripts/gpu.sh"
 
 # Debian 12 packages by purpose; what cmake/dependencies.cmake looks for is here.
-readonly BUILD_PACKAGES=(g++ cmake ninja-build ccache git ca-certificates
+readonly BUILD_PACKAGES=(g++ ninja-build ccache git ca-certificates
   libboost1.81-dev libboost-json1.81-dev libboost-url1.81-dev libcli11-dev libspdlog-dev libssl-dev
   libcurl4-openssl-dev libedit-dev libtomlplusplus-dev libutf8proc-dev libsqlite3-dev
   libicu-dev libxml2-dev libzip-dev libuchardet-dev libseccomp-dev libzstd-dev zlib1g-dev
   libgumbo-dev libmd4c-dev libcld2-dev libstb-dev poppler-utils poppler-data)
-readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl python3 python3-pip
+readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl iproute2
   chromium-headless-shell tesseract-ocr tesseract-ocr-deu
   tesseract-ocr-swe fonts-dejavu-core libheif1 libwebp7)
-readonly ALL_PACKAGES=(clang-14 libclang-rt-14-dev mmdebstrap
+readonly ALL_PACKAGES=(clang-22 libclang-rt-22-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
-readonly BENCH_PACKAGES=(libbenchmark-dev iproute2 nftables gnuplot-nox)
+readonly BENCH_PACKAGES=(libbenchmark-dev nftables gnuplot-nox)
 readonly CPACK_PACKAGES=(dpkg-dev file libvulkan1) # to find what the package depends on
-readonly RELEASE_PACKAGES=(python3-venv make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
+readonly RELEASE_PACKAGES=(make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
 readonly WINDOWS_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64 xvfb)
 readonly LINT_PACKAGES=(clang-format-14 clang-tidy-22 shellcheck g++-mingw-w64-x86-64-posix)
-readonly STUDY_PACKAGES=(python3 python3-venv iproute2)
 
 # --- Saying what happens ------------------------------------------------------------------------
 
@@ -194,17 +193,15 @@ missing_packages() {
   done
 }
 
-# packages_for PURPOSE: npm counts as there whoever installed it.
-packages_for() {
+packages_for() {  # packages_for PURPOSE
   printf '%s\n' "${BUILD_PACKAGES[@]}"
   case $1 in
-    test) printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" ;;
+    test) printf '%s\n' "${TEST_PACKAGES[@]}" ;;
     lint) printf '%s\n' "${LINT_PACKAGES[@]}" ;;
     gpu) printf '%s\n' libvulkan1 ;;
     macos-arm64) printf '%s\n' llvm-14 ;;
     all)
-      printf '%s\n' "${TEST_PACKAGES[@]}" "${STUDY_PACKAGES[@]}" "${LINT_PACKAGES[@]}" \
-        "${ALL_PACKAGES[@]}" libvulkan1
+      printf '%s\n' "${TEST_PACKAGES[@]}" "${LINT_PACKAGES[@]}" "${ALL_PACKAGES[@]}" libvulkan1
       if ! is_aarch64; then
         printf '%s\n' "${CROSS_PACKAGES[@]}" "${RELEASE_PACKAGES[@]}" "${WINDOWS_PACKAGES[@]}" \
           qemu-user-static
@@ -215,15 +212,35 @@ packages_for() {
     windows-x86-64) printf '%s\n' "${WINDOWS_PACKAGES[@]}" ;;
     linux-arm64) printf '%s\n' qemu-user-static ;;
     package) printf '%s\n' "${CPACK_PACKAGES[@]}" ;;
-    study) printf '%s\n' "${STUDY_PACKAGES[@]}" ;;
+    study) printf '%s\n' iproute2 ;;
   esac
-  # For llama.cpp's source, and for the page that a node shows to browsers.
-  if ! command -v npm >/dev/null; then printf 'nodejs\nnpm\n'; fi
+}
+
+require_tool() {  # require_tool NAME OLDEST_VERSION COMMAND...: the command prints its version
+  local name=$1 oldest=$2 found
+  shift 2
+  found=$("$@" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | sed -n 1p) || true
+  printf '%s\n' "$oldest" "$found" | sort -CV ||
+    die 2 "this needs $name $oldest or later, but $1 is ${found:-missing}" \
+      "Install it, for example from conda-forge, and put it first in PATH."
+}
+
+# Debian 12's own are too old. An archive comes with its compilers.
+require_tools() {  # require_tools PURPOSE
+  require_tool CMake 4.4 cmake --version
+  require_tool Node.js 26 node --version # fetches llama.cpp's source, and builds the page
+  if [[ $1 =~ ^(test|lint|all|bench|study|release)$ ]]; then
+    require_tool Python 3.15 python3 --version
+  fi
+  if [[ $1 =~ ^(demo|install|package|test|all|bench|study)$ && -z ${CXX:-} ]]; then
+    require_tool GCC 16 c++ -dumpfullversion
+  fi
 }
 
 install_packages() {  # install_packages PURPOSE
   local wanted missing
   if is_macos; then return; fi # macos.sh has done that
+  require_tools "$1"
   mapfile -t wanted < <(packages_for "$1")
   if ! command -v dpkg-query apt-get >/dev/null; then
     say "apt was not found; assuming that equivalents of these are installed: ${wanted[*]}"

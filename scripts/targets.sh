@@ -98,7 +98,7 @@ describe_system() {  # describe_system SYSTEM TARGET TRIPLE
   local prefix said
   prefix=$(target_dir "$2")
   prepare_compilers "$2"
-  printf '%s\n' "$prefix/bin/c++" -std=c++20 "-I$ROOT/src" "-isystem$prefix/include" \
+  printf '%s\n' "$prefix/bin/c++" -std=c++23 "-I$ROOT/src" "-isystem$prefix/include" \
     "-isystem$SYSTEMS_DIR/include" -DBOOST_ASIO_{SEPARATE_COMPILATION,DISABLE_IOCP} -DNOGDI \
     -DWIN32_LEAN_AND_MEAN >"$SYSTEMS_DIR/$1.command"
   said=$(cd / && "$prefix/bin/c++" -E -v -x c++ /dev/null 2>&1)

@@ -43,7 +43,7 @@ class PatchedCopy(unittest.TestCase):
             f"{name.upper()} {self.root / name}"
             for name in ("source", "patches", "copy")
         )
-        script = f"cmake_minimum_required(VERSION 3.25)\ninclude({MODULE})\n"
+        script = f"cmake_minimum_required(VERSION 4.4)\ninclude({MODULE})\n"
         self.write(
             "run.cmake", f"{script}murmur_patched_copy({folders} EXCLUDE ^docs/)\n"
         )

@@ -28,6 +28,9 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: |
+          micromamba create --yes --prefix /opt/tools --override-channels --channel conda-forge \
+            cmake=4.4 nodejs=26 python=3.15
+          export PATH=/opt/tools/bin:$PATH
           git config --global --add safe.directory "$PWD"
           scripts/release "$TARGET"
         env:

@@ -1,7 +1,7 @@
 # The libraries of a release whose own builds cannot cross-compile, or bring nothing that a list of
 # files does not. scripts/targets.sh builds this project for each target, and the others after it.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(murmur_libraries LANGUAGES C CXX ASM)
 
 set(SOURCES "" CACHE PATH "The folder with the unpacked sources")
@@ -83,6 +83,6 @@ add_library(tomlplusplus STATIC ${CMAKE_BINARY_DIR}/toml.cc)
 target_compile_definitions(tomlplusplus PRIVATE TOML_HEADER_ONLY=0)
 foreach(name IN ITEMS boost_json boost_url tomlplusplus)
   target_include_directories(${name} SYSTEM PRIVATE ${CMAKE_INSTALL_PREFIX}/include)
-  target_compile_features(${name} PRIVATE cxx_std_20)
+  target_compile_features(${name} PRIVATE cxx_std_23)
 endforeach()
 install(TARGETS icudata boost_json boost_url tomlplusplus)

@@ -5,7 +5,7 @@ import copy
 import dataclasses
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from murmur_study.study import Study
 from testbed.api import Json
@@ -15,8 +15,6 @@ from testbed.statistics import Estimate, estimate
 from testbed.waiting import LabError
 
 RESTING_CORES = 0.02
-
-Item = TypeVar("Item")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,7 +71,7 @@ def side_by_side(
         yield running
 
 
-def in_turn(items: Iterable[Item], number: int) -> list[Item]:
+def in_turn[Item](items: Iterable[Item], number: int) -> list[Item]:
     """Returns the order of a round. Every second one goes backwards."""
     return list(items)[:: -1 if number % 2 else 1]
 

@@ -30,10 +30,10 @@ class Estimate:
     def __iter__(self) -> Iterator[float]:
         return iter((self.mean, self.low, self.high))
 
-    def times(self, factor: float) -> "Estimate":
+    def times(self, factor: float) -> Estimate:
         return Estimate(self.mean * factor, self.low * factor, self.high * factor)
 
-    def __truediv__(self, other: "Estimate") -> "Estimate":
+    def __truediv__(self, other: Estimate) -> Estimate:
         """The ratio, with an interval that holds for independent estimates of positive values."""
         ratio = self.mean / other.mean
         spread = math.hypot(*((each.high - each.low) / 2 / each.mean for each in (self, other)))

@@ -2,18 +2,15 @@
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 START_TIMEOUT_S = 120.0
-
-Found = TypeVar("Found")
 
 
 class LabError(Exception):
     """This machine lacks something, or a process that is measured has failed."""
 
 
-def wait_until(
+def wait_until[Found](
     find: Callable[[], Found | None],
     what: str,
     timeout_s: float = START_TIMEOUT_S,

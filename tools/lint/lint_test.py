@@ -39,7 +39,7 @@ class Lint(unittest.TestCase):
     def unity_build(self, *names):
         unit = self.root / "build/release/units/a-1.cxx"
         self.write(unit, "".join(f'#include "{name}"\n' for name in names))
-        command = f"c++ -I{self.root}/src -Werror -Wno-restrict -std=c++20 -o unit.o -c {unit}"
+        command = f"c++ -I{self.root}/src -Werror -Wno-restrict -std=c++23 -o unit.o -c {unit}"
         entry = {"directory": str(unit.parent), "command": command, "file": str(unit)}
         self.write("build/release/compile_commands.json", json.dumps([entry]))
 

@@ -1,4 +1,4 @@
 murmur_module(jobs MOSTLY_WAITS
   DEPENDS base platform gossip crypto
-  LIBRARIES SQLite::SQLite3 Threads::Threads
+  LIBRARIES SQLite3::SQLite3 Threads::Threads
   TEST_LABELS unit net)

@@ -2,5 +2,5 @@ murmur_module(table DEPENDS base prompt language kind votes LIBRARIES ICU::i18n 
 murmur_embed(table word/translations.txt moa::kTranslations)
 murmur_embed(table review/query.gbnf table::kQueryGrammar)
 if(TARGET table_test)
-  target_link_libraries(table_test PRIVATE SQLite::SQLite3)
+  target_link_libraries(table_test PRIVATE SQLite3::SQLite3)
 endif()
