@@ -53,7 +53,8 @@ test('a response is polled, streamed and deleted', async (t) => {
     assert.deepEqual(response[name], created[name], name);
   }
   assert.ok(!isOnDisk(node, 'my secret'));
-  assert.deepEqual(await responses.cancel(id), response);
+  // The SDK adds this field, but not when it cancels.
+  assert.deepEqual({ ...(await responses.cancel(id)), output_text: textOf(response) }, response);
 
   const all = eventsOf(node, id);
   assert.equal(await all.done, undefined);
@@ -65,7 +66,7 @@ test('a response is polled, streamed and deleted', async (t) => {
   const beyond = eventsOf(node, id, 1000);
   assert.deepEqual([await beyond.done, beyond.events], [undefined, []]);
 
-  const { murmur, ...deleted } = await responses.del(id);
+  const { murmur, ...deleted } = await responses.delete(id);
   assert.deepEqual(deleted, { id, object: 'response', deleted: true });
   assert.match(murmur.remains.join(), /cannot erase the cache of the server/);
   await assert.rejects(responses.retrieve(id), { status: 404 });
@@ -136,7 +137,7 @@ test('cancelling and deleting stop the engine, and end the streams', async (t) =
   await eventually(() => generation.closed, 'the engine stops');
 
   const other = await halfRead(parts);
-  await parts.responses.del(other.id);
+  await parts.responses.delete(other.id);
   assert.match((await other.reader.done).message, /deleted/);
   await eventually(() => other.generation.closed, 'the engine stops again');
 
@@ -151,7 +152,7 @@ test('responses wait in order for a full queue, up to a bound', async (t) => {
   const all = [];
   for (let i = 0; i < 256; ++i) all.push(await responses.create(inBackground(`wait ${i}`)));
   const refused = await responses.create(inBackground('a')).catch((error) => error);
-  assert.deepEqual([refused.status, refused.headers['retry-after']], [429, '10']);
+  assert.deepEqual([refused.status, refused.headers.get('retry-after')], [429, '10']);
   assert.equal((await responses.retrieve(all[200].id)).status, 'queued');
   assert.equal((await responses.cancel(all[2].id)).status, 'cancelled');
   for (const i of [0, 1, 3]) {
@@ -290,7 +291,7 @@ test('a response belongs to its key, and expires', async (t) => {
     alice,
     await alice.responses.create(inBackground('a', { store: false })),
   );
-  for (const verb of ['retrieve', 'cancel', 'del']) {
+  for (const verb of ['retrieve', 'cancel', 'delete']) {
     await assert.rejects(bob.responses[verb](kept.id), { status: 404 });
   }
   await assert.rejects(bob.responses.retrieve(kept.id, { stream: true }), { status: 404 });
@@ -314,7 +315,7 @@ test('the files of a response outlast their upload and the node', async (t) => {
   ];
   const created = await responses.create(inBackground([{ role: 'user', content }]));
   await engine.next();
-  await client.files.del(file.id);
+  await client.files.delete(file.id);
   const prompts = [];
   const answerAll = () => (engine.onPrompt = (body) => prompts.push(JSON.stringify(body)));
   const next = await node.again('SIGKILL', answerAll);

@@ -68,14 +68,14 @@ test('a file is uploaded, listed in pages, read and deleted', async (t) => {
   assert.deepEqual(await listed({ limit: 3, purpose: 'batch' }), ids.slice(1).reverse());
   await assert.rejects(client.files.list({ limit: 0 }), { status: 400, param: 'limit' });
 
-  const { id, object, deleted } = await client.files.del(file.id);
+  const { id, object, deleted } = await client.files.delete(file.id);
   assert.deepEqual([id, object, deleted], [file.id, 'file', true]);
-  for (const gone of ['retrieve', 'content', 'del']) {
+  for (const gone of ['retrieve', 'content', 'delete']) {
     await assert.rejects(client.files[gone](file.id), { status: 404, code: 'file_not_found' });
   }
   await assert.rejects(client.files.list({ after: 'file-0' }), { status: 400, param: 'after' });
   assert.equal(contents(node).length, 4);
-  for await (const { id } of client.files.list({ limit: 1 })) await client.files.del(id);
+  for await (const { id } of client.files.list({ limit: 1 })) await client.files.delete(id);
   assert.deepEqual(await listed({}), []);
 });
 
@@ -96,7 +96,7 @@ test('200 MiB go up and down with flat memory, and one more byte is refused', as
     const isSanitized = readFileSync(node.child.spawnfile).includes('__asan_init');
     assert.ok(isSanitized || peakMib(node) < before + 20);
   }
-  await node.client.files.del(file.id);
+  await node.client.files.delete(file.id);
   const { http, error } = await uploadLarge(node, 200, 'x');
   assert.deepEqual([http, error.code], [413, 'file_too_large']);
   await eventually(() => contents(node).length === 1, 'the refused file is removed');
@@ -151,7 +151,7 @@ test('files and batches belong to their key', async (t) => {
   for (const attempt of [
     () => other.files.retrieve(input_file_id),
     () => other.files.content(input_file_id),
-    () => other.files.del(input_file_id),
+    () => other.files.delete(input_file_id),
     () => other.chat.completions.create(ask([file])),
     () => other.batches.create({ input_file_id, endpoint }),
     () => other.batches.retrieve(id),
@@ -210,6 +210,6 @@ test('a chat reads a stored file as a document', async (t) => {
   ];
   const { choices } = await client.chat.completions.create(ask(parts));
   assert.match(choices[0].message.content, /leaves at noon/);
-  await client.files.del(id);
+  await client.files.delete(id);
   await assert.rejects(client.chat.completions.create(ask(parts)), { code: 'document_not_found' });
 });

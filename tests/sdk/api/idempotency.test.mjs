@@ -188,7 +188,7 @@ test('a key makes one background response', async (t) => {
   const { data } = await create(next);
   assert.deepEqual([data.id, textOf(data), engine.count], [id, 'Answer 1.', 1]);
   await assert.rejects(create(next, { input: 'b' }), { status: 422 });
-  await next.client.responses.del(id);
+  await next.client.responses.delete(id);
   const streams = [1, 2].map(() => follow(create(next, { stream: true }).then((it) => it.data)));
   for (const it of streams) assert.deepEqual([await it.done, it.text], [undefined, 'Answer 2.']);
 });

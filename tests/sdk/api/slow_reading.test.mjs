@@ -77,7 +77,7 @@ test('streams show life', { concurrency: true }, async (t) => {
     const request = { model: 'murmur', max_tokens: 9, messages };
     const message = anthropic.messages.stream(request).finalText();
     const response = node.client.responses.stream({ model: 'local', input: 'wait' });
-    const chat = node.client.beta.chat.completions.stream({ model: 'local', messages });
+    const chat = node.client.chat.completions.stream({ model: 'local', messages });
     const raw = follow(node, '/v1/messages', request);
     const generations = [];
     while (generations.length < 4) generations.push(await engine.next());

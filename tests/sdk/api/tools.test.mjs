@@ -47,7 +47,7 @@ function assertCalls(choice, what) {
 /** Returns the answer, either whole or assembled by the SDK from its chunks. */
 async function answer(node, body, streams) {
   if (!streams) return node.client.chat.completions.create(body);
-  return node.client.beta.chat.completions.stream(body).finalChatCompletion();
+  return node.client.chat.completions.stream(body).finalChatCompletion();
 }
 
 test('a call comes with its name and arguments, of one model or several', async (t) => {

@@ -60,7 +60,7 @@ test('an upload that does not fit leaves nothing, and deleting makes room', { sk
   await assert.rejects(upload(node.client, 'x'.repeat(16 << 20)), { status: 507, message: full });
   await upload(node.client, 'x'.repeat(4 << 20));
   fill(disk);
-  await node.client.files.del(large.id);
+  await node.client.files.delete(large.id);
   await upload(node.client, 'text');
   assert.equal((await node.client.files.list()).data.length, 2);
 });
@@ -90,7 +90,7 @@ test('a read-only store is read, and its batch goes on once it can', { skip }, a
     await batchWhen(node.client, open, (it) => message.test(it.murmur.trouble));
     await assertAllAnswered(node, done, 3);
     await assert.rejects(upload(node.client, 'text'), { status: 503, message });
-    await assert.rejects(node.client.files.del(done.output_file_id), { status: 503, message });
+    await assert.rejects(node.client.files.delete(done.output_file_id), { status: 503, message });
     await node.client.chat.completions.create(ask('Are you there?'));
     execute('mount', '-o', 'remount,rw', disk);
     await assertAllAnswered(node, await ended(node.client, open), 5);

@@ -94,7 +94,7 @@ test('text that has expired or was deleted leaves the disk', async (t) => {
     return ended(node.client, await startBatch(node.client, text));
   };
   const [old, deleted] = [await run('ancient'), await run('regretted'), await run('precious')];
-  await node.client.files.del(deleted.input_file_id);
+  await node.client.files.delete(deleted.input_file_id);
   await fetch(`${node.url}/v1/batches/${deleted.id}`, { method: 'DELETE' });
   await eventually(() => !bytesIn(data).includes('regretted'), 'it is erased', slow);
   await kill(node);
@@ -143,7 +143,7 @@ test('a store at its limit takes nothing new until something is deleted', async 
   const first = await upload(client, 'x'.repeat(600_000));
   const another = () => upload(client, 'x'.repeat(600_000));
   await assert.rejects(another, { status: 507, message: /more than 1 MiB.*--store-mb/ });
-  await client.files.del(first.id);
+  await client.files.delete(first.id);
   await another();
 });
 

@@ -62,7 +62,7 @@ test('a stored file is cited by its id, and cannot be read after its deletion', 
     added.map((it) => it.file_id),
     [id],
   );
-  await client.files.del(id);
+  await client.files.delete(id);
   await assert.rejects(askAbout(client, id), { status: 404 });
 });
 
@@ -73,10 +73,10 @@ test("a finished batch's text leaves the disk with its last file", async (t) => 
   const line = requestLine('a', { messages: [{ role: 'user', content: '7391'.repeat(4) }] });
   const batch = await ended(client, await startBatch(client, line));
 
-  const { murmur } = await client.files.del(batch.input_file_id);
+  const { murmur } = await client.files.delete(batch.input_file_id);
   assert.ok(murmur.remains.some((it) => it.includes(batch.id)));
   assert.ok(isOnDisk());
-  await client.files.del(batch.output_file_id);
+  await client.files.delete(batch.output_file_id);
   await eventually(() => !isOnDisk(), 'the text is erased');
   const results = await fetch(`${node.url}/v1/batches/${batch.id}/results`);
   assert.equal((await results.json()).error.code, 'batch_erased');

@@ -5,10 +5,14 @@ import { fileURLToPath } from 'node:url';
 export const web = fileURLToPath(new URL('../../../web', import.meta.url));
 
 async function compiled(path, options) {
-  const { build } = await import(join(web, 'node_modules/esbuild/lib/main.js'));
-  const entryPoints = [join(web, 'src', path)];
-  const { outputFiles } = await build({ entryPoints, bundle: true, write: false, ...options });
-  return outputFiles[0].text;
+  const { build } = await import(join(web, 'node_modules/rolldown/dist/index.mjs')); // Vite's
+  const { output } = await build({
+    input: join(web, 'src', path),
+    moduleTypes: { '.css': 'empty' },
+    write: false,
+    output: { codeSplitting: false, ...options },
+  });
+  return output[0].code;
 }
 
 /** Compiles a module of web/src with all that it imports, and imports it. */
@@ -17,6 +21,6 @@ export const pageModule = async (path) =>
 
 /** Compiles a module of web/src, and makes it the global `name` of a browser's page. */
 export async function injectModule(page, path, name) {
-  const options = { globalName: name, loader: { '.css': 'empty' } };
+  const options = { format: 'iife', name };
   await page.evaluate(`${await compiled(path, options)}; void (globalThis.${name} = ${name})`);
 }
