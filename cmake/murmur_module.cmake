@@ -27,6 +27,11 @@ target_compile_options(murmur_flags INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>
   # Same numbers under g++ and clang: the simulator's trace hash depends on it.
   -ffp-contract=off)
+# In `for (auto it : f(a || g(Temporary())))`, g++ 16.2 destroys the temporary even if it was never
+# made. So temporaries there end before the loop, as they do with the compilers for Windows and ARM.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+  target_compile_options(murmur_flags INTERFACE -fno-range-for-ext-temps)
+endif()
 if(MURMUR_SANITIZE)
   target_compile_options(murmur_flags INTERFACE
     -fsanitize=${MURMUR_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer

@@ -23,6 +23,7 @@ from tree import is_test
 PROGRAM = "clang-tidy-22"
 MARK_LIFETIME_S = 30 * 24 * 3600  # after its last use
 DIAGNOSTIC = re.compile(r"^(?=\S.*:\d+:\d+: (?:warning|error): )", re.MULTILINE)
+GCC_FLAGS = ("-W", "--param", "-fno-range-for-ext-temps")  # clang may not know them
 
 
 @dataclass(frozen=True)
@@ -64,7 +65,7 @@ def read_commands(root: Path, build: Path) -> dict[Path, Command]:
         compiler, *words = shlex.split(entry["command"])
         end = words.index("-o")
         # Warnings are the compilers' business, and clang does not know all of g++'s options.
-        flags = tuple(word for word in words[:end] if not word.startswith(("-W", "--param")))
+        flags = tuple(word for word in words[:end] if not word.startswith(GCC_FLAGS))
         command = Command(words[end + 1], Path(entry["directory"]), compiler, flags)
         file = Path(entry["file"])
         is_unit = file.parent.name == "units" and not file.is_relative_to(build / "llama.cpp")
