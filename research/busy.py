@@ -36,7 +36,8 @@ def count(counter, parent):
 def busy_programs(number):
     counters = [multiprocessing.Value("Q", lock=False) for _ in range(number)]
     me = os.getpid()
-    programs = [multiprocessing.Process(target=count, args=(each, me)) for each in counters]
+    forked = multiprocessing.get_context("fork")  # by default, a server would be their parent
+    programs = [forked.Process(target=count, args=(each, me)) for each in counters]
     for program in programs:
         program.start()
     try:

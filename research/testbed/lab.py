@@ -15,7 +15,7 @@ from testbed import namespaces, program
 from testbed.api import Api
 from testbed.groups import Group
 from testbed.links import Link, Links, open_device
-from testbed.waiting import Found, LabError, wait_until
+from testbed.waiting import LabError, wait_until
 
 PORT = 8080  # of each host's API
 MTU = 9000  # jumbo frames: Python passes on six times as much as with 1500
@@ -98,7 +98,7 @@ class Host:
             finally:
                 LIBC.setns(own.fileno(), 0)
 
-    def wait_until(
+    def wait_until[Found](
         self, find: Callable[[], Found | None], what: str, timeout_s: float = 300.0
     ) -> Found:
         """Returns the first true result of `find`. Raises LabError if a process ends before."""
