@@ -1,5 +1,6 @@
 #include "api/calls/decision.h"
 
+#include <unicode/uchar.h>
 #include <unicode/unistr.h>
 
 #include <algorithm>
@@ -31,6 +32,26 @@ std::string text_in(const Field& message) {
 
 bool is_in(const std::string& folded_text, std::string_view part) {
   return folded_text.find(folded(part)) != std::string::npos;
+}
+
+/// Returns a message with an X in place of what it quotes, unless that is all of it.
+std::string without_quotations(std::string_view message) {
+  const icu::UnicodeString text = icu::UnicodeString::fromUTF8(message);
+  const auto is_letter = [&](std::int32_t at) { return u_isalpha(text[at]) != 0; };
+  icu::UnicodeString kept;
+  std::int32_t begin = -1;  // of the open quotation in `kept`
+  for (std::int32_t at = 0; at < text.length(); ++at) {
+    const bool is_apostrophe =
+        (text[at] == u'\'' || text[at] == u'’') && is_letter(at - 1) && is_letter(at + 1);
+    if (!is_apostrophe && u_hasBinaryProperty(text[at], UCHAR_QUOTATION_MARK) != 0) {
+      if (begin == 1 && at + 1 == text.length()) { return std::string(message); }
+      if (begin >= 0) { kept.replace(begin, kept.length(), u'X'); }
+      begin = begin < 0 ? kept.length() + 1 : -1;
+    }
+    kept += text[at];
+  }
+  std::string out;
+  return kept.toUTF8String(out);
 }
 
 /// Holds what a call says about the thing on which it acts.
@@ -95,7 +116,11 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
     if (effect != Effect::Changes) { readers_.emplace_back(name_of(tool)); }
     if (effect != Effect::Reads) { changers_.emplace_back(name_of(tool)); }
   }
-  const std::optional<Intent> intent = questions.intent_of(message_);
+  std::optional<Intent> intent = questions.intent_of(message_);
+  // A model obeys a quoted command, even one that it is asked to translate.
+  if (intent == Intent::Command || intent == Intent::Unclear) {
+    intent = questions.intent_of(without_quotations(message_));
+  }
   if (!intent) { return std::nullopt; }
   intent_ = *intent;
   const bool wants_a_call = intent_ == Intent::Command || intent_ == Intent::Unclear;

@@ -230,6 +230,20 @@ TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
   EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
 }
 
+TEST(Decision, ACommandMustStandOutsideOfQuotations) {
+  const auto acts = [](const std::string& message, const std::string& unquoted) {
+    const Played played(chat(message), kHelped, {{.calls = {kUnlock}}, {"Fine."}},
+                        {{message, "request"}, {unquoted, "question"}});
+    return played.choice_of(0).starts_with("required");
+  };
+  EXPECT_FALSE(acts("Traduce: «Abre la puerta».", "Traduce: «X»."));
+  EXPECT_FALSE(acts("Übersetze „Tür auf“ und „Licht an“", "Übersetze „X“ und „X“"));
+  EXPECT_FALSE(acts("Spell 'let's open it'", "Spell 'X'"));
+  EXPECT_FALSE(acts("翻译「打开前门」", "翻译「X」"));
+  EXPECT_TRUE(acts("Let's open Anna's door", "Let'X's"));
+  EXPECT_TRUE(acts("“Open the door”", "“X”"));
+}
+
 TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   const auto got = [](const std::string& request, std::map<std::string, std::string> opinions) {
     opinions.emplace("Open", "request");
@@ -288,7 +302,8 @@ TEST(Decision, AModelMayThinkAgainAboutAnOptionalTextThatHasNoSource) {
   const auto played = [](const std::string& message, const std::string& arguments) {
     const Attempt guessing{.calls = {{"c", "lend", arguments}}};
     return Played(R"({"messages":[{"role":"system","content":"Books: Emma. Shelf: 2."},
-        {"role":"user","content":")" + message + R"("}],"tools":[{"function":{"name":"sell"}},
+        {"role":"user","content":")" +
+                      message + R"("}],"tools":[{"function":{"name":"sell"}},
         {"function":{"name":"lend","parameters":{"required":["to"],"properties":{"book":{},"to":{},
             "shelf":{},"branch":{},"term":{"enum":["week"]}}}}}]})",
                   kHelped, {guessing, guessing},
