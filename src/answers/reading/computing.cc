@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -32,20 +33,37 @@ constexpr std::string_view kPlainAsk =
 constexpr std::size_t kRowsShown = 30;
 constexpr std::size_t kRowsCited = 1;
 
-/// Returns the newest questions of the chat, each with the beginning of its answer.
-std::string chat_so_far(const Inquiry& inquiry) {
+/// Returns the cues of a question in a chat.
+table::Cues cues_of_turn(const std::string& question) {
+  table::Cues cues = table::cues_in(question);
+  cues.continues = wish_of({{prompt::Role::User, question}}, false).continues;
+  cues.refers_back = cues.refers_back || cues.continues;
+  cues.stands_alone = cues.stands_alone && !cues.continues;
+  return cues;
+}
+
+/// Returns the turns on which a question leans, the newest first, with the beginning of each
+/// answer.
+std::vector<table::Turn> turns_before(const Inquiry& inquiry, const table::Cues& cues) {
   constexpr std::size_t kChatBytes = 1000;
-  std::string chat;
-  for (const prompt::Message& message : inquiry.earlier()) {
-    if (message.role == prompt::Role::User) {
-      chat += folded(utf8_prefix(message.content, kChatBytes / 4)) + "\n";
-    } else if (message.role == prompt::Role::Assistant && !chat.empty()) {
-      chat.back() = ' ';
-      chat += folded(utf8_prefix(message.content, kChatBytes / 10)) + "\n";
+  std::vector<table::Turn> turns;
+  if (cues.stands_alone) { return turns; }
+  std::string answer;
+  std::size_t bytes = 0;
+  for (const prompt::Message& message : inquiry.earlier() | std::views::reverse) {
+    if (message.role == prompt::Role::Assistant) {
+      answer = folded(utf8_prefix(message.content, kChatBytes / 10));
     }
-    while (chat.size() > kChatBytes) { chat.erase(0, chat.find('\n') + 1); }
+    if (message.role != prompt::Role::User) { continue; }
+    table::Turn turn{folded(utf8_prefix(message.content, kChatBytes / 4)),
+                     std::exchange(answer, {})};
+    bytes += turn.question.size() + turn.answer.size();
+    if (bytes > kChatBytes) { break; }
+    turns.push_back(std::move(turn));
+    // "And in May?" changes one question, but "those two" may mean several.
+    if (cues.continues && !cues_of_turn(turns.back().question).refers_back) { break; }
   }
-  return chat;
+  return turns;
 }
 
 /// Returns whether a file is hardly more than its tables.
@@ -206,13 +224,13 @@ class Computing final : public Machine {
 
   bool querying(const RunView& run, Orders& orders) {
     meanings_->apply(labels(), sheet_);
-    const bool continues = inquiry_->wish().continues;
-    table::Cues cues = table::cues_in(inquiry_->question());
-    cues.refers_back = cues.refers_back || continues;
-    cues.stands_alone = cues.stands_alone && !continues;
+    table::Cues cues = cues_of_turn(inquiry_->question());
     cues.calculates = inquiry_->wish().may_calculate;
-    cues_ = cues;
-    question_.emplace(inquiry_->question(), chat_so_far(*inquiry_), sheet_, cues);
+    const std::vector<table::Turn> chat = turns_before(*inquiry_, cues);
+    if (cues.continues && !chat.empty()) {
+      cues.spending = table::cues_in(chat.back().question).spending;
+    }
+    question_.emplace(inquiry_->question(), chat, sheet_, cues);
     Transcript(*inquiry_, run.cluster.memory()).remember(run.cluster.memory());
     ask(orders);
     if (auto idle =
@@ -253,13 +271,11 @@ class Computing final : public Machine {
                                        : table::Verdict{say("nobody_could_read", reply.detail)};
     said_none_ = trimmed(reply.text).ends_with("NONE");
     // Without the chat, the model has nothing to copy.
-    const bool is_copied = has_chat_ && !run.obstacle() && repeats(verdict, run);
-    if (!is_copied && (verdict.fault.empty() || !best_)) { best_ = verdict; }
-    if (is_copied || (!run.obstacle() && verdict.may_be_stale)) {
-      has_chat_ = false;
-      question_.emplace(inquiry_->question(), "", sheet_, cues_);
+    if (!question_->earlier.empty() && !run.obstacle() && repeats(verdict, run)) {
+      question_ = table::Question(inquiry_->question(), {}, sheet_, question_->cues);
       return ask(orders);
     }
+    if (verdict.fault.empty() || !best_) { best_ = verdict; }
     if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       return ask(orders, verdict);
     }
@@ -524,7 +540,6 @@ class Computing final : public Machine {
   bool has_prose_ = false;
   std::optional<table::SheetReader> reader_;
   table::Sheet sheet_;
-  table::Cues cues_;
   std::optional<table::Question> question_;
   Consultation writing_;
   std::optional<table::Meanings> meanings_;
@@ -537,7 +552,6 @@ class Computing final : public Machine {
   bool is_undecided_ = false;  // between the two queries
   bool was_advised_ = false;
   bool said_none_ = false;
-  bool has_chat_ = true;
   std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };
 

@@ -130,6 +130,27 @@ TEST(Computing, ShowsTheWholeChatButNotTheLookOfACheckedAnswer) {
   }
 }
 
+TEST(Computing, AQuestionThatStandsAloneGetsThePromptOfANewChat) {
+  using enum prompt::Role;
+  const auto prompt_for = [](const prompt::Conversation& chat) {
+    ReadingRun run(plan_on_table(), chat, 1);
+    run.play([](const Seen&) { return Reply{kNorthSum}; });
+    return run.tasks.at(0);
+  };
+  const auto sees_chat = [&](const std::string& question) {
+    return prompt_for({{User, "What did the East sell?"},
+                       {Assistant, "3"},
+                       {User, "What is the total amount that South sold?"},
+                       {Assistant, "7"},
+                       {User, question}});
+  };
+  EXPECT_FALSE(sees_chat("What is the total amount in the North?").has("South sold"));
+  EXPECT_FALSE(sees_chat("Wie hoch ist die Summe für North?").has("South sold"));
+  EXPECT_TRUE(sees_chat("And in the North?").has("South sold"));
+  EXPECT_FALSE(sees_chat("And in the North?").has("East sell"));
+  EXPECT_TRUE(sees_chat("What is the difference between those two?").has("East sell"));
+}
+
 TEST(Computing, DropsNoOtherPartOfTheChat) {
   using enum prompt::Role;
   const std::string asked = "What is the total amount?";

@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "answers/kind/kind.h"
 #include "answers/kind/sentence_model.h"
+#include "answers/language/language.h"
 #include "answers/language/months.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/run/outcome.h"
+#include "answers/votes/vocabulary.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -78,8 +81,11 @@ void find_mentions(Question& question) {
       if (stands_in(key, question.key)) {
         // A short value, such as "A" or "no", may be an ordinary word of the question.
         const std::string& written = column.texts[text];
-        const bool is_clear = key.size() > 3 || (key.size() > 1 && written != key &&
-                                                 question.text.find(written, 1) != key.npos);
+        const bool is_kind = key.size() == 3 && column.repeats() && !moa::as_yes_or_no(key) &&
+                             !document::is_frequent(key, document::language_of(question.text));
+        const bool is_clear =
+            key.size() > 3 || is_kind ||
+            (key.size() > 1 && written != key && question.text.find(written, 1) != key.npos);
         question.mentions.push_back({&column, text, is_clear && stands_in(key, question.own)});
       } else if (column.keys.size() <= kStemmedValuesMax) {
         const std::vector<std::string_view> words = words_of_key(key);
@@ -121,9 +127,52 @@ void find_parts(Question& question) {
   }
 }
 
+/// Returns the cells, the words of cells and the month that a question itself names.
+std::vector<Question::Kept> values_of(const Question& question) {
+  using enum Condition::Test;
+  std::vector<Question::Kept> values;
+  for (const Question::Mention& it : question.mentions) {
+    const std::string& cell = it.column->texts[it.text];
+    if (it.is_required) { values.push_back({cell, {it.column, Is, cell}}); }
+  }
+  for (const Question::Part& it : question.parts) {
+    if (it.is_recent) { values.push_back({it.word, {it.column, Like, "%" + it.word + "%"}}); }
+  }
+  const std::vector<Column>& columns = question.sheet->columns;
+  const auto months =
+      std::ranges::find_if(columns, [](const Column& it) { return it.sql.starts_with("MONTH("); });
+  const std::string name(month_in(question.text));
+  for (unsigned month = 1; month <= 12 && months != columns.end(); ++month) {
+    const std::string number = std::to_string(month);
+    const bool is_named = document::month_named(name) == month;
+    if (is_named || stands_in(number + "月", question.text)) {
+      values.push_back({is_named ? name : number + "月", {&*months, Is, number, 1.0 * month}});
+    }
+  }
+  return values;
+}
+
+void find_kept(Question& question, std::span<const Turn> chat) {
+  std::set<const Column*> taken;
+  for (const Question::Kept& it : values_of(question)) { taken.insert(it.condition.column); }
+  if (taken.empty()) { return; }  // "And in all?"
+  for (const Turn& turn : chat) {
+    for (Question::Kept& it : values_of(Question(turn.question, {}, *question.sheet))) {
+      if (taken.insert(it.condition.column).second) { question.kept.push_back(std::move(it)); }
+    }
+  }
+}
+
+std::string lines_of(std::span<const Turn> chat) {
+  std::string lines;
+  for (const Turn& turn : chat) { lines.insert(0, turn.question + " " + turn.answer + "\n"); }
+  return lines;
+}
+
 }  // namespace
 
 Cues cues_in(std::string_view question) {
+  constexpr std::size_t kFewWords = 3;
   constexpr int kUnit = moa::SentenceModel::kScale;
   std::array<int, kCueHeadings.size()> scores{};
   moa::score_sentence(moa::kCueWeights, moa::as_one_sentence(question), scores);
@@ -133,19 +182,21 @@ Cues cues_in(std::string_view question) {
           .difference = difference > std::max(kUnit / 2, share),
           .spending = spending > 0,
           .refers_back = back > 0,
-          .stands_alone = back < -kUnit / 2};
+          .stands_alone = back < -kUnit / 2 && document::words_in(question).size() > kFewWords};
 }
 
-Question::Question(std::string_view asked, std::string_view chat, const Sheet& about, Cues its_cues)
+Question::Question(std::string_view asked, std::span<const Turn> chat, const Sheet& about,
+                   Cues its_cues)
     : sheet(&about),
       cues(its_cues),
       text(with_plain_figures(asked, about)),
-      earlier(with_plain_figures(chat, about)),
+      earlier(with_plain_figures(lines_of(chat), about)),
       own(document::comparable(text)),
       key(document::comparable(text + "\n" + earlier)),
       meant(cues.refers_back ? key : own) {
   find_mentions(*this);
   find_parts(*this);
+  if (cues.continues) { find_kept(*this, chat); }
 }
 
 Question Question::about(const Sheet& other) const {
@@ -153,6 +204,7 @@ Question Question::about(const Sheet& other) const {
   same.sheet = &other;
   same.mentions.clear();
   same.parts.clear();
+  same.kept.clear();
   find_mentions(same);
   find_parts(same);
   return same;

@@ -2,11 +2,13 @@
 
 #include <array>
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "answers/reading/table/read/sheet.h"
+#include "answers/reading/table/run/query.h"
 
 namespace murmur::table {
 
@@ -17,6 +19,7 @@ struct Cues {
   bool spending = false;
   bool refers_back = false;   ///< the conditions of earlier questions still hold
   bool stands_alone = false;  ///< they clearly do not
+  bool continues = false;     ///< it repeats the last one with a change, as "And in May?" does
   bool calculates = false;    ///< it wants a result, not the cells
 };
 
@@ -25,6 +28,11 @@ inline constexpr auto kCueHeadings = std::to_array<std::string_view>(
     {"[none]", "[share]", "[difference]", "[spending]", "[refers back]"});
 
 [[nodiscard]] Cues cues_in(std::string_view question);
+
+struct Turn {
+  std::string question;
+  std::string answer;
+};
 
 /// A question about a sheet, with the cells and the words of cells that it names.
 struct Question {
@@ -44,8 +52,15 @@ struct Question {
     bool is_recent = false;  ///< it is not only in earlier turns
   };
 
-  /// The sheet must outlive it. `chat` has the earlier turns, one in each line.
-  Question(std::string_view asked, std::string_view chat, const Sheet& about, Cues its_cues = {});
+  /// A value of an earlier question, for whose column no later one has another.
+  struct Kept {
+    std::string word;
+    Condition condition;
+  };
+
+  /// The sheet must outlive it. `chat` has the earlier turns, the newest first.
+  Question(std::string_view asked, std::span<const Turn> chat, const Sheet& about,
+           Cues its_cues = {});
   /// Returns the same question about another reading of the sheet.
   [[nodiscard]] Question about(const Sheet& other) const;
   /// Returns the conditions in SQL by which it names just one row.
@@ -60,6 +75,7 @@ struct Question {
   std::string meant;    ///< the one of those two whose conditions hold
   std::vector<Mention> mentions;
   std::vector<Part> parts;
+  std::vector<Kept> kept;  ///< only if it continues, and names a value itself
 };
 
 /// Returns whether a text stands in another, and not within a word of Latin letters or a number.

@@ -24,7 +24,7 @@ constexpr std::array kRules{
     sum_of_balance, senseless_pair, part_currencies, subtract_refunds,
     // Whether it answers the question.
     unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
-    netted_sides, first_for_last,
+    dropped_value, netted_sides, first_for_last, many_for_one, unsorted_first,
     // These only add notes on the result.
     period_of_use, parts_of_sum, repeated_rows};
 // clang-format on
@@ -79,7 +79,6 @@ Verdict after_rules(const Question& question, std::string_view reply, Dialect di
       all.outcome = std::move(outcome);
     }
     if (all.advice.empty()) { all.advice = found.advice; }
-    all.may_be_stale = all.may_be_stale || found.may_be_stale;
     all.notes.insert(all.notes.end(), found.notes.begin(), found.notes.end());
     all.doubts.insert(all.doubts.end(), found.doubts.begin(), found.doubts.end());
   }

@@ -28,11 +28,10 @@ enum class Shape { Any, Share, Difference, Choice, Neighbour };
 
 /// A judgement of a model's query. Each rule returns one, and so does the whole review.
 struct Verdict {
-  Sentence fault = {};        ///< why it gives no number; empty: it gives one
-  std::string advice = {};    ///< for the model's second attempt; empty: that would not help
-  Shape shape = Shape::Any;   ///< likewise
-  bool is_declined = false;   ///< the model asks for something that the sheet lacks
-  bool may_be_stale = false;  ///< a condition may come from an earlier question
+  Sentence fault = {};       ///< why it gives no number; empty: it gives one
+  std::string advice = {};   ///< for the model's second attempt; empty: that would not help
+  Shape shape = Shape::Any;  ///< likewise
+  bool is_declined = false;  ///< the model asks for something that the sheet lacks
   std::vector<Sentence> notes = {};
   /// Words of the question that it may have misread. A second opinion that agrees clears them.
   std::vector<Sentence> doubts = {};

@@ -38,6 +38,7 @@ Rule unnamed_factor;  ///< likewise a number in the arithmetic
 Rule unused_value;    ///< a cell, number or month of the question that the query lacks
 Rule unused_word;     ///< likewise a word that some cells have
 Rule unused_column;   ///< likewise one of several columns of numbers
+Rule dropped_value;   ///< likewise a value of an earlier question that a follow-up keeps
 Rule longer_value;    ///< "Lidl" may or may not mean "Lidl City" too
 
 // sense.cc looks at its operations.
@@ -45,6 +46,8 @@ Rule sum_of_balance;
 Rule senseless_pair;  ///< two queries that cannot be meant together
 Rule no_result;
 Rule echo;             ///< the result only repeats the question
+Rule many_for_one;     ///< it lists numbers where one is asked for
+Rule unsorted_first;   ///< LIMIT takes the first group, whichever that is
 Rule misnomer;         ///< see misnomer_in()
 Rule sum_of_readings;  ///< a sum of what may be a meter
 Rule netted_sides;     ///< income was netted with spending, although one of them was asked for

@@ -153,6 +153,25 @@ Verdict echo(const Case& it) {
   return senseless(repeats ? "Select another column than " + item.column->sql + "." : "");
 }
 
+Verdict many_for_one(const Case& it) {
+  const Item item = only_item(it.formula);
+  const bool is_list = item.column != nullptr && item.column->kind == Column::Kind::Number &&
+                       !item.is_measure() && !it.formula.queries[0].order &&
+                       it.outcome.line_count > 1;
+  const bool is_slip = is_list && moa::asked_by(it.question.text).wanted == moa::Wanted::Number;
+  return {.advice = is_slip ? "I want one number. If the rows add up to it, use SUM()." : ""};
+}
+
+Verdict unsorted_first(const Case& it) {
+  const auto is_slip = [&](const Query& query) {
+    Query whole = query;
+    whole.limit = 0;
+    return query.limit > 0 && !query.order && !query.groups.empty() && query.measures() &&
+           outcome_of(whole, it.sheet).line_count > query.limit;
+  };
+  return senseless(std::ranges::any_of(it.formula.queries, is_slip) ? "LIMIT needs ORDER BY." : "");
+}
+
 std::string misnomer_in(std::string_view text, const Formula& formula, const Outcome& outcome,
                         const Sheet& sheet) {
   using enum Item::Function;

@@ -78,8 +78,10 @@ bool is_asked_for(const Condition& condition, std::string_view words, const Case
          (column.keys.size() == 3 && is_named_in(question.meant, column.name));
 }
 
-/// Returns a cell of the question that the query lacks, or null. `used` has a value in each line.
-const std::string* unused_cell(const Case& it, const std::string& used, const std::string& names) {
+/// Returns the cells of the question that the query lacks. `used` has a value in each line.
+std::vector<Question::Mention> unused_cells(const Case& it, const std::string& used,
+                                            const std::string& names) {
+  std::vector<Question::Mention> unused;
   const Query& last = it.formula.queries.back();
   const Rows rows = it.formula.is_one_query() ? it.outcome.rows : outcome_of(last, it.sheet).rows;
   for (const Question::Mention& mention : it.question.mentions) {
@@ -98,11 +100,26 @@ const std::string* unused_cell(const Case& it, const std::string& used, const st
         (!rows.empty() && !last.order && std::ranges::all_of(rows, [&](auto row) {
           return mention.column->cells[row] == mention.text;
         }));
-    if (mention.is_required && !is_used && !is_implied) {
-      return &mention.column->texts[mention.text];
-    }
+    if (mention.is_required && !is_used && !is_implied) { unused.push_back(mention); }
   }
-  return nullptr;
+  return unused;
+}
+
+/// Returns whether a query has a condition on a column, or on another form of it.
+bool tests(const Case& it, const Column& column) {
+  return std::ranges::any_of(conditions_in(it.formula.queries), [&](const Condition* one) {
+    return &it.sheet.origin_of(*one->column) == &it.sheet.origin_of(column);
+  });
+}
+
+/// Returns whether "in total" may only by chance have the name of the payee TOTAL: the question
+/// spells it differently, and it is one name among many.
+bool may_be_chance(const Question::Mention& mention, const Case& it) {
+  constexpr std::size_t kRowsForOne = 12;
+  const Column& column = *mention.column;
+  const auto rows = static_cast<std::size_t>(std::ranges::count(column.cells, mention.text));
+  return !it.question.text.contains(column.texts[mention.text]) && !tests(it, column) &&
+         words_of_key(mention.key()).size() == 1 && kRowsForOne * rows < column.cells.size();
 }
 
 /// Returns a month of the question that the query lacks, or an empty text.
@@ -220,8 +237,6 @@ Verdict unnamed_value(const Case& it) {
       }
     }
   }
-  made.may_be_stale =
-      it.question.cues.stands_alone && !it.question.earlier.empty() && !made.doubts.empty();
   return made;
 }
 
@@ -266,8 +281,17 @@ Verdict unused_value(const Case& it) {
   for (const Column& column : it.sheet.columns) {
     names += document::comparable(column.name) + "\n";
   }
-  if (const std::string* const cell = unused_cell(it, used, names)) { return lacks(*cell); }
   Verdict made;
+  for (const Question::Mention& mention : unused_cells(it, used, names)) {
+    const Column& column = *mention.column;
+    const std::string& cell = column.texts[mention.text];
+    if (!may_be_chance(mention, it)) { return lacks(cell); }
+    made.doubts.push_back(say("table_word_unused", cell));
+    if (std::ranges::any_of(it.outcome.rows,
+                            [&](auto row) { return column.cells[row] == mention.text; })) {
+      made.advice = "If I mean the name '" + cell + "', use WHERE " + column.sql + ".";
+    }
+  }
   const std::vector<double> has =
       plain_numbers_in(used + names + std::to_string(it.formula.queries.back().limit) + "\n" +
                        std::to_string(it.outcome.line_count));
@@ -318,6 +342,27 @@ Verdict unused_column(const Case& it) {
     }
   }
   return {};
+}
+
+Verdict dropped_value(const Case& it) {
+  Verdict made;
+  Query narrow = it.formula.queries[0];
+  narrow.order = {};
+  narrow.limit = 0;
+  for (const auto& [word, condition] : it.question.kept) {
+    if (tests(it, *condition.column) || std::ranges::count(narrow.groups, condition.column) > 0) {
+      continue;
+    }
+    const std::size_t all = outcome_of(narrow, it.sheet).rows.size();
+    narrow.where.push_back({condition});
+    // Without a row in common, the new value replaces the old one, as a shop does a category.
+    if (const std::size_t rows = outcome_of(narrow, it.sheet).rows.size(); rows > 0 && rows < all) {
+      made.advice += (made.advice.empty() ? "As before, the query must also use " : " and ") + word;
+      made.doubts.push_back(say("table_word_ignored", word));
+    }
+    narrow.where.pop_back();
+  }
+  return made;
 }
 
 Verdict longer_value(const Case& it) {

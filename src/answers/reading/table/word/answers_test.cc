@@ -26,7 +26,7 @@ std::string judged(const std::string& csv, std::string_view question, std::strin
                    char separator = ',') {
   Sheet sheet =
       sheet_from({document::test::named("a.csv", document::test::table_of(csv, separator))});
-  const Verdict verdict = review(Question(question, "", sheet), query);
+  const Verdict verdict = review(Question(question, {}, sheet), query);
   if (!verdict.fault.empty()) { return "! " + verdict.fault; }
   std::string text;
   for (const auto& line : verdict.outcome.lines) {
@@ -43,12 +43,67 @@ std::string judged(const std::string& csv, std::string_view question, std::strin
 constexpr const char* kSumOfAmount = R"(SELECT SUM("amount") FROM t;)";
 constexpr const char* kSumForNorth = R"(SELECT SUM("amount") FROM t WHERE "region" = 'North';)";
 
+TEST(TableQuestion, AFollowUpKeepsWhatItDoesNotReplace) {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(kOrders, ','))});
+  const auto advice = [&](std::string_view question, const std::vector<Turn>& chat,
+                          const std::string& where) {
+    return review(Question(question, chat, sheet, {.refers_back = true, .continues = true}),
+                  R"(SELECT SUM("amount") FROM t)" + where + ";")
+        .advice;
+  };
+  const Turn lamps{"What did lamps bring in March?", "$75.25"};
+  const Turn chairs{"What did chairs bring in April?", "$0.10"};
+  const std::string north = R"( WHERE "region" = 'North')";
+  const std::string also = "As before, the query must also use ";
+  EXPECT_EQ(advice("Only the North?", {lamps}, north), also + "Lamp and March");
+  EXPECT_EQ(advice("Only the North?", {lamps}, north + R"( AND "product" = 'Lamp')"), "");
+  EXPECT_EQ(advice("Only the North?", {{"And in January?", ""}, lamps}, north),
+            also + "January and Lamp");
+  EXPECT_EQ(advice("Only the North?", {chairs}, north), also + "Chair");  // it has none in April
+  EXPECT_EQ(advice("那一月呢？", {{"Lamp 三月卖了多少？", ""}}, R"( WHERE MONTH("date") = 1)"), "");
+  EXPECT_EQ(advice("那三月呢？", {{"North 一月卖了多少？", ""}}, R"( WHERE MONTH("date") = 3)"),
+            also + "North");
+  EXPECT_EQ(advice("And in all?", {lamps}, ""), "");
+}
+
+TEST(TableQuestion, AnOrdinaryWordIsNoNameButAKindIs) {
+  std::string csv = "payee,kind,amount\nPLUS,Car,40\nNEXT,Car,7\n";
+  for (int i = 1; i <= 12; ++i) { csv += "TESCO,Food," + std::to_string(i) + "\n"; }
+  const std::string food = R"(SELECT SUM("amount") FROM t WHERE "kind" = 'Food';)";
+  EXPECT_TRUE(judged(csv, "How much for food, plus tax?", food).starts_with("78 / Some rows have"));
+  EXPECT_TRUE(
+      judged(csv, "Next, how much is it all?", kSumOfAmount).starts_with("125 / Some rows have"));
+  EXPECT_TRUE(judged(csv, "How much at NEXT?", kSumOfAmount).starts_with("! the model left"));
+  EXPECT_TRUE(judged(csv, "What did the car cost?", kSumOfAmount).starts_with("! the model left"));
+}
+
+TEST(TableQuestion, OneNumberIsNeitherAListNorTheFirstGroup) {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(kOrders, ','))});
+  const auto advice = [&](std::string_view question, const std::string& query) {
+    return review(Question(question, {}, sheet), "SELECT " + query + ";").advice;
+  };
+  const std::string lamps = R"("amount" FROM t WHERE "product" = 'Lamp')";
+  EXPECT_TRUE(advice("How much did lamps bring?", lamps).contains("SUM()"));
+  EXPECT_EQ(advice("List the amounts for lamps.", lamps), "");
+  const std::string each = R"("region", MAX("amount") FROM t GROUP BY "region")";
+  EXPECT_EQ(advice("Who had the largest order?", each + " LIMIT 1"), "LIMIT needs ORDER BY.");
+  EXPECT_EQ(advice("What was the largest order of each?", each + " LIMIT 5"), "");
+
+  const Verdict listed = review(Question("", {}, sheet), "SELECT " + lamps + ";");
+  const Statement statement("What did lamps bring?", "eng", listed, sheet);
+  EXPECT_TRUE(statement.sentence("Lamps brought $30 and $45.25.").starts_with("Lamps"));
+  EXPECT_TRUE(statement.sentence("Lamps brought $30 + $45.25 = $30.").starts_with("The result"));
+}
+
 TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
   const auto doubts = [](std::string_view question, bool refers_back, const std::string& where) {
     const std::string csv = "town,tea,tins,price\nAyr,Assam,3,4\nEly,Sencha,5,6\nEly,Mint,7,2\n";
     Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(csv, ','))});
     const Verdict verdict =
-        review(Question(question, "How many tins of Assam? 3", sheet, {.refers_back = refers_back}),
+        review(Question(question, std::array{Turn{"How many tins of Assam?", "3"}}, sheet,
+                        {.refers_back = refers_back}),
                R"(SELECT SUM("tins") FROM t WHERE )" + where + ";");
     std::string text = verdict.fault.text();
     for (const Sentence& note : verdict.doubts) { text += note.text(); }
@@ -237,7 +292,7 @@ TEST(TableStatement, KeepsASentenceOnlyIfItHasTheResultAndNoOtherNumber) {
   Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kOrders))});
   const char* const asked = "Who paid most in 2024?";
   const Verdict verdict =
-      review(Question(asked, "", sheet), "SELECT MAX(amount) FROM t WHERE YEAR(date) = 2024");
+      review(Question(asked, {}, sheet), "SELECT MAX(amount) FROM t WHERE YEAR(date) = 2024");
   const Statement statement(asked, "eng", verdict, sheet);
   for (const char* it :
        {"North paid most in 2024: $1200.50.", "The most was $1200.50, by North."}) {
@@ -282,7 +337,7 @@ TEST(TableQuestion, FindsTheRowBesideANamedOne) {
       judged(kRace, "Who is after Oak?", row + "team = 'Oak') + 1;").starts_with("! no row fits"));
   const Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(kRace))});
   const auto is_led = [&](const char* question, const char* reply) {
-    return review(Question(question, "", sheet), reply).shape == Shape::Neighbour;
+    return review(Question(question, {}, sheet), reply).shape == Shape::Neighbour;
   };
   EXPECT_TRUE(is_led("Wer kommt nach Bo Berg?",
                      "-- rider after Bo Berg\nSELECT rider FROM t WHERE rider >"));
@@ -333,7 +388,7 @@ TEST(TableQuestion, OppositeSignsAgreeOnlyForSpending) {
                                "2025-04-02,Aldi,-20\n2025-04-05,Pay,30\n2025-04-09,Spar,-7\n",
                                ','))});
   const auto do_agree = [&](const std::string& one, const std::string& other) {
-    const Question question("How much?", "", sheet);
+    const Question question("How much?", {}, sheet);
     const Verdict first = review(question, "SELECT " + one + ";");
     const Verdict second = review(question, "SELECT " + other + ";");
     EXPECT_EQ(first.fault.text() + second.fault.text(), "");
@@ -452,7 +507,7 @@ TEST(TableQuestion, JoinsTablesWithEqualHeadersAndReadsManyRowsInSteps) {
   Sheet sheet = sheet_from(
       {document::test::named("a.csv", document::test::table_of(many)),
        document::test::named("b.csv", document::test::table_of("region,amount\nNorth,1\n"))});
-  const Verdict verdict = review(Question("amount", "", sheet),
+  const Verdict verdict = review(Question("amount", {}, sheet),
                                  R"(SELECT "sheet", SUM("amount") FROM t GROUP BY "sheet";)");
   EXPECT_EQ(lines_text(verdict.outcome, verdict.formula.queries.at(0), sheet),
             "\n\n| sheet | Sum of amount |\n| --- | --- |\n| a.csv | 4000 |\n| b.csv | 1 |");

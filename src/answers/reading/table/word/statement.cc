@@ -201,7 +201,7 @@ bool Statement::gives_result(std::string_view reply) const {
     return it.size() > 1 && stands_in(it, opening) && std::ranges::count(names_, it) == 0;
   };
   if (!std::ranges::all_of(document::figures_in(said), is_given) ||
-      std::ranges::any_of(kCurrencySigns, is_new) || spelled ||
+      std::ranges::any_of(kCurrencySigns, is_new) || is_new("=") || spelled ||
       std::ranges::any_of(rivals_, leads)) {
     return false;
   }
