@@ -152,7 +152,14 @@ struct Ranking {
 };
 using RankingPtr = std::shared_ptr<const Ranking>;
 
-class Machine;
+class Orders;
+
+/// The state of a strategy in one run: an event comes in, and orders go out.
+class Machine {
+ public:
+  virtual ~Machine() = default;
+  virtual void step(const RunView& run, const Event& event, Orders& orders) = 0;
+};
 
 /// Collects what a strategy wants in one step. After the step, the run must have an open task, a
 /// time to wake, a successor or an end.
@@ -194,13 +201,6 @@ class Orders {
   std::string shown_;
   std::shared_ptr<Ranking> ranking_;
   std::optional<std::pair<std::uint32_t, std::optional<Duration>>> expected_;
-};
-
-/// The state of a strategy in one run: an event comes in, and orders go out.
-class Machine {
- public:
-  virtual ~Machine() = default;
-  virtual void step(const RunView& run, const Event& event, Orders& orders) = 0;
 };
 
 /// Returns a new machine of this type, for Strategy::make.
