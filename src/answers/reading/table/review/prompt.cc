@@ -24,8 +24,8 @@ constexpr std::string_view kExampleTable = R"x(CREATE TABLE t (
 "title" TEXT, -- such as 'Dune', 'Emma'
 "branch" TEXT, -- 'Oak', 'Harbour', 'Mill'
 "lent" DATE, -- 2021-01-04 to 2021-12-20
-"copies" NUMBER, -- 1 to 12
-"unit price" NUMBER, -- $0.5 to $9
+"copies" NUMBER, -- such as 12
+"unit price" NUMBER, -- such as $9
 "returned" TEXT, -- 'yes', 'lost', NULL
 );
 )x";
@@ -66,19 +66,18 @@ bool is_offered(const Column& column, const Question& question) {
          &question.sheet->origin_of(*spending) != &column || column.has_signs;
 }
 
-std::string range_of(const Column& column) {
+/// Numbers get no range, which makes Granite write MIN() or MAX() where it means SUM().
+std::string values_of_column(const Column& column) {
   double least = HUGE_VAL;
   double most = -HUGE_VAL;
   for (const double value : column.values) {
     least = std::fmin(least, value);
     most = std::fmax(most, value);
   }
-  const auto shown = [&](double value) {
-    return column.kind == Column::Kind::Day
-               ? column.shown(value, 0)
-               : column.style.before + plain_number(value, 2) + column.style.after;
-  };
-  return least <= most ? shown(least) + " to " + shown(most) : "";
+  if (least > most) { return ""; }
+  return column.kind == Column::Kind::Day
+             ? column.shown(least, 0) + " to " + column.shown(most, 0)
+             : "such as " + column.style.before + plain_number(most, 2) + column.style.after;
 }
 
 }  // namespace
@@ -87,7 +86,7 @@ std::string column_line(const Column& column, std::size_t texts_max) {
   const char* const gaps = std::ranges::count(column.cells, 0U) > 0 ? ", NULL" : "";
   if (column.kind != Column::Kind::Text) {
     return column.sql + (column.kind == Column::Kind::Day ? " DATE, -- " : " NUMBER, -- ") +
-           range_of(column) + (column.use ? ", what a meter shows" : "");
+           values_of_column(column) + (column.use ? ", what a meter shows" : "");
   }
   const bool is_long = column.texts.size() - 1 > texts_max;
   std::string list;

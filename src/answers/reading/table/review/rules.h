@@ -50,7 +50,7 @@ Rule many_for_one;     ///< it lists numbers where one is asked for
 Rule unsorted_first;   ///< LIMIT takes the first group, whichever that is
 Rule misnomer;         ///< see misnomer_in()
 Rule sum_of_readings;  ///< a sum of what may be a meter
-Rule netted_sides;     ///< income was netted with spending, although one of them was asked for
+Rule netted_sides;     ///< income was netted with spending or added to it, unasked
 Rule first_for_last;   ///< the model's comment says "last", and its query takes the first
 Rule period_of_use;    ///< says which readings of a meter were used
 Rule parts_of_sum;     ///< subtotals, where they could change what a sum means

@@ -97,6 +97,31 @@ TEST(TableQuestion, OneNumberIsNeitherAListNorTheFirstGroup) {
   EXPECT_TRUE(statement.sentence("Lamps brought $30 + $45.25 = $30.").starts_with("The result"));
 }
 
+TEST(TableQuestion, OnlyARatioIsCalledAPercentage) {
+  const Sheet sheet = sheet_from(
+      {document::test::named("a.csv", document::test::table_of("a,b\n5,80\n15,20\n", ','))});
+  const auto keeps = [&](const std::string& query, const std::string& said) {
+    const Verdict verdict = review(Question("", {}, sheet), "SELECT " + query + " FROM t;");
+    return Statement("How much is it?", "eng", verdict, sheet).sentence(said) == said;
+  };
+  EXPECT_TRUE(keeps("SUM(a)", "It is 20."));
+  EXPECT_FALSE(keeps("SUM(a)", "It is 20%."));
+  EXPECT_TRUE(keeps("SUM(a) / SUM(b) * 100", "It is 20%."));
+}
+
+TEST(TableQuestion, IncomeIsNotAddedToSpending) {
+  const Sheet sheet = sheet_from({document::test::named(
+      "a.csv", document::test::table_of("what,amount\ntea,-4\nbus,-3\njam,-2\npay,50\n", ','))});
+  const auto is_refused = [&](const std::string& sum, bool spending) {
+    return !review(Question("How much?", {}, sheet, {.spending = spending}),
+                   "SELECT " + sum + " FROM t;")
+                .fault.empty();
+  };
+  EXPECT_TRUE(is_refused("SUM(spending) + SUM(income)", true));
+  EXPECT_FALSE(is_refused("SUM(spending) + SUM(income)", false));
+  EXPECT_FALSE(is_refused("SUM(income) - SUM(spending)", true));
+}
+
 TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
   const auto doubts = [](std::string_view question, bool refers_back, const std::string& where) {
     const std::string csv = "town,tea,tins,price\nAyr,Assam,3,4\nEly,Sencha,5,6\nEly,Mint,7,2\n";

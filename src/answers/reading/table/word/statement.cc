@@ -9,6 +9,7 @@
 #include "answers/language/months.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
+#include "answers/reading/table/review/rules.h"
 #include "answers/reading/table/word/translations.h"
 #include "answers/votes/asked.h"
 #include "answers/votes/number_words.h"
@@ -91,14 +92,19 @@ Statement::Statement(std::string question, std::string_view language, const Verd
                      const Sheet& sheet)
     : question_(std::move(question)),
       language_(language),
-      known_(question_ + rows_text(verdict.outcome, kStatedValuesMax, sheet)) {
+      known_(question_ + rows_text(verdict.outcome, kStatedValuesMax, sheet)),
+      may_be_share_(known_.contains('%') || names_share(document::comparable(known_)) ||
+                    in_words(verdict.formula).text().contains(" / ")) {
   const Query& query = verdict.formula.queries[0];
   for (const std::vector<Outcome::Value>& line : verdict.outcome.lines) {
     for (std::size_t i = 0; i < line.size(); ++i) {
       const Item item = query.items.empty() ? Item{.column = &sheet.columns[i]} : query.items[i];
       const bool is_other = item.counts() || (!verdict.formula.is_one_query() &&
                                               &sheet.origin_of(*item.column) != item.column);
-      add(line[i], is_other ? nullptr : item.column, i == 0 && line.size() > 1 ? "; " : ", ",
+      // Shown the word "negative", a model says that money was saved.
+      const Column* const named =
+          item.column->is_spending ? &sheet.origin_of(*item.column) : item.column;
+      add(line[i], is_other ? nullptr : named, i == 0 && line.size() > 1 ? "; " : ", ",
           line.size() > 1 ? in_words(item) : "");
     }
   }
@@ -201,7 +207,8 @@ bool Statement::gives_result(std::string_view reply) const {
     return it.size() > 1 && stands_in(it, opening) && std::ranges::count(names_, it) == 0;
   };
   if (!std::ranges::all_of(document::figures_in(said), is_given) ||
-      std::ranges::any_of(kCurrencySigns, is_new) || is_new("=") || spelled ||
+      std::ranges::any_of(kCurrencySigns, is_new) || is_new("=") ||
+      (!may_be_share_ && (is_new("%") || names_share(said))) || spelled ||
       std::ranges::any_of(rivals_, leads)) {
     return false;
   }

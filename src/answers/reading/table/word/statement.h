@@ -42,6 +42,7 @@ class Statement {
   std::string result_;
   std::string facts_;  // the result with the names of its columns
   std::string known_;  // the question, the headers and first rows
+  bool may_be_share_;
 };
 
 /// Return the lines, or else the first `count` of the rows, as a table in Markdown.
