@@ -1,6 +1,12 @@
 cmake_minimum_required(VERSION 4.4)
 project(murmur VERSION 0.3.0 LANGUAGES C CXX)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16
+   AND NOT CMAKE_CROSSCOMPILING)
+  message(FATAL_ERROR "Murmur needs GCC 16, and ${CMAKE_CXX_COMPILER} is older. A build folder keeps "
+    "its first compiler: put GCC 16 first in PATH, and delete ${CMAKE_BINARY_DIR}")
+endif()
+
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

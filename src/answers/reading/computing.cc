@@ -30,6 +30,7 @@ constexpr std::uint32_t kSentenceTokens = 100;
 constexpr std::uint32_t kPlainTokens = 48;
 constexpr std::string_view kPlainAsk =
     "Reply with the answer alone, in a few words. Reply NONE if the table does not say it.";
+constexpr std::size_t kCalculationBytes = 300;
 constexpr std::size_t kRowsShown = 30;
 constexpr std::size_t kRowsCited = 1;
 
@@ -105,6 +106,19 @@ std::vector<ResultLine> plain_lines(const table::Outcome& outcome) {
     for (const table::Outcome::Value& value : line) { lines.back().cells.push_back(value.plain); }
   }
   return lines;
+}
+
+bool has_code(const Sentence& sentence, std::string_view code) {
+  return sentence.coded() != nullptr && sentence.coded()->wording->code == code;
+}
+
+/// Returns whether a query lacks a word of its question. A model's sentence would claim that word.
+bool leaves_word_out(const table::Verdict& verdict) {
+  const auto says_so = [](const Sentence& it) {
+    return has_code(it, "table_word_unused") || has_code(it, "table_word_ignored");
+  };
+  return std::ranges::any_of(verdict.doubts, says_so) ||
+         std::ranges::any_of(verdict.notes, says_so);
 }
 
 class Computing final : public Machine {
@@ -226,9 +240,13 @@ class Computing final : public Machine {
     meanings_->apply(labels(), sheet_);
     table::Cues cues = cues_of_turn(inquiry_->question());
     cues.calculates = inquiry_->wish().may_calculate;
-    const std::vector<table::Turn> chat = turns_before(*inquiry_, cues);
+    std::vector<table::Turn> chat = turns_before(*inquiry_, cues);
     if (cues.continues && !chat.empty()) {
-      cues.spending = table::cues_in(chat.back().question).spending;
+      cues.spending = cues.spending || table::cues_in(chat.back().question).spending;
+      // The model is to change that calculation, whose sentence may not tell it.
+      const prompt::Conversation& all = *run.conversation;
+      const std::string_view line = table::calculation_in(all[all.size() - 2].content);
+      if (!line.empty()) { chat[0].answer = utf8_prefix(line, kCalculationBytes); }
     }
     question_.emplace(inquiry_->question(), chat, sheet_, cues);
     Transcript(*inquiry_, run.cluster.memory()).remember(run.cluster.memory());
@@ -320,7 +338,8 @@ class Computing final : public Machine {
     }
     if (!best_->doubts.empty()) { inquiry_->note(best_->doubts.front()); }
     const table::Statement statement = statement_of(*best_);
-    is_worded_ = statement.is_short() && !is_undecided_ && !run.plan.formed && !run.obstacle();
+    is_worded_ = statement.is_short() && !leaves_word_out(*best_) && !is_undecided_ &&
+                 !run.plan.formed && !run.obstacle();
     if (is_worded_) {
       writing_.start(
           *inquiry_,
@@ -392,6 +411,11 @@ class Computing final : public Machine {
   void begin_with_both(const table::Verdict& other, Finding& finding) {
     ReadingReport& report = inquiry_->report;
     report.other_result = plain_lines(other.outcome);
+    for (const Sentence& note : other.notes) {
+      if (!has_code(note, "table_parts") && std::ranges::count(best_->notes, note) == 0) {
+        inquiry_->note(say("about", in_words(other.formula), note));
+      }
+    }
     report.opening =
         say("table_two_results", statement_of(*best_).result(), in_words(best_->formula),
             statement_of(other).result(), in_words(other.formula));

@@ -140,7 +140,7 @@ Verdict split_value(const Case& it) {
 Verdict keep_whole_words(const Case& it) {
   constexpr std::size_t kNamedMax = 3;
   std::vector<Sentence> longer;
-  std::vector<Sentence> doubts;
+  std::vector<Sentence> guessed;
   Verdict made = with_selections(it, [&](Condition& one) {
     if (one != containing(one.column, one.text()) ||
         one.text().find_first_of("%_") != one.value.npos) {
@@ -158,15 +158,17 @@ Verdict keep_whole_words(const Case& it) {
       if (!loose[text] || is_known[text]) { continue; }
       is_known[text] = true;
       const std::string cell = one.column->line(row);
-      if (is_part) { doubts.push_back(say("table_name_guessed", cell)); }
+      if (is_part && guessed.size() < kNamedMax) {
+        guessed.push_back(say("table_name_guessed", cell));
+      }
       if (!is_part && longer.size() < kNamedMax) { longer.emplace_back("“" + cell + "”"); }
     }
     if (!is_part && loose != texts_that_fit(word)) { one = word; }
   });
-  made.doubts = std::move(doubts);
+  made.notes = std::move(guessed);
   if (longer.empty()) { return made; }
   const auto with_them = difference_of(outcome_of(made.formula, it.sheet), it.outcome);
-  if (!with_them.empty()) { made.notes = {say("table_longer_words", longer, with_them)}; }
+  if (!with_them.empty()) { made.notes.push_back(say("table_longer_words", longer, with_them)); }
   return made;
 }
 

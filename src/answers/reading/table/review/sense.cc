@@ -158,8 +158,9 @@ Verdict many_for_one(const Case& it) {
   const bool is_list = item.column != nullptr && item.column->kind == Column::Kind::Number &&
                        !item.is_measure() && !it.formula.queries[0].order &&
                        it.outcome.line_count > 1;
-  const bool is_slip = is_list && moa::asked_by(it.question.text).wanted == moa::Wanted::Number;
-  return {.advice = is_slip ? "I want one number. If the rows add up to it, use SUM()." : ""};
+  const bool is_slip = is_list && (it.question.cues.calculates ||
+                                   moa::asked_by(it.question.text).wanted == moa::Wanted::Number);
+  return {.advice = is_slip ? "Several rows fit. If I want their total, use SUM()." : ""};
 }
 
 Verdict unsorted_first(const Case& it) {

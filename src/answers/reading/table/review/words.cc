@@ -113,20 +113,28 @@ bool tests(const Case& it, const Column& column) {
 }
 
 /// Returns whether "in total" may only by chance have the name of the payee TOTAL: the question
-/// spells it differently, and it is one name among many.
+/// spells it differently, it is one name among many, and the query has no other in its place.
 bool may_be_chance(const Question::Mention& mention, const Case& it) {
   constexpr std::size_t kRowsForOne = 12;
+  constexpr std::size_t kKindsMax = 30;
   const Column& column = *mention.column;
   const auto rows = static_cast<std::size_t>(std::ranges::count(column.cells, mention.text));
-  return !it.question.text.contains(column.texts[mention.text]) && !tests(it, column) &&
-         words_of_key(mention.key()).size() == 1 && kRowsForOne * rows < column.cells.size();
+  const bool is_rare =
+      kRowsForOne * rows < column.cells.size() && (rows <= 2 || column.keys.size() > kKindsMax);
+  const auto is_rival = [&](const Condition* one) {
+    return one->column == &column && !is_named_in(it.question.own, one->key());
+  };
+  return !it.question.text.contains(column.texts[mention.text]) &&
+         words_of_key(mention.key()).size() == 1 &&
+         (is_rare || stands_in(mention.key(), "max min sum avg")) &&
+         std::ranges::none_of(conditions_in(it.formula.queries), is_rival);
 }
 
 /// Returns a month of the question that the query lacks, or an empty text.
 std::string_view unused_month(const Case& it, const std::string& used) {
   const std::string& text = it.question.text;
   std::set<unsigned> months;
-  for (const std::string_view word : words_of_key(text)) {
+  for (const std::string_view word : words_of_key(it.question.meant)) {
     months.insert(document::month_named(word));
   }
   for (const document::Span span : document::words_in(text)) {
@@ -286,7 +294,7 @@ Verdict unused_value(const Case& it) {
     const Column& column = *mention.column;
     const std::string& cell = column.texts[mention.text];
     if (!may_be_chance(mention, it)) { return lacks(cell); }
-    made.doubts.push_back(say("table_word_unused", cell));
+    made.notes.push_back(say("table_word_unused", cell));
     if (std::ranges::any_of(it.outcome.rows,
                             [&](auto row) { return column.cells[row] == mention.text; })) {
       made.advice = "If I mean the name '" + cell + "', use WHERE " + column.sql + ".";

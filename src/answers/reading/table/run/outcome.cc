@@ -56,14 +56,16 @@ bool is_boundary(std::string_view before, std::string_view after) {
 }
 
 bool has_whole(std::string_view text, std::string_view word) {
-  constexpr std::array<std::string_view, 5> kPlurals{"", "s", "es", "n", "en"};
+  // The German endings would make "barn" of "bar", and "golden" of "gold".
+  const std::string_view german = word.ends_with('e') ? "n" : word.size() > 4 ? "en" : "";
+  const std::array<std::string_view, 4> plurals{"", "s", "es", german};
   for (std::size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
     const auto ends_with = [&](std::string_view plural) {
       const std::size_t end = at + word.size() + plural.size();
       return text.substr(at + word.size()).starts_with(plural) &&
              is_boundary(text.substr(0, end), text.substr(end));
     };
-    if (is_boundary(text.substr(0, at), word) && std::ranges::any_of(kPlurals, ends_with)) {
+    if (is_boundary(text.substr(0, at), word) && std::ranges::any_of(plurals, ends_with)) {
       return true;
     }
   }

@@ -64,6 +64,8 @@ TEST(TableQuestion, AFollowUpKeepsWhatItDoesNotReplace) {
   EXPECT_EQ(advice("那一月呢？", {{"Lamp 三月卖了多少？", ""}}, R"( WHERE MONTH("date") = 1)"), "");
   EXPECT_EQ(advice("那三月呢？", {{"North 一月卖了多少？", ""}}, R"( WHERE MONTH("date") = 3)"),
             also + "North");
+  EXPECT_EQ(advice("And in February?", {lamps}, R"( WHERE "date" >= '2024-03-01')"),
+            "The query must also use February.");
   EXPECT_EQ(advice("And in all?", {lamps}, ""), "");
 }
 
@@ -74,6 +76,12 @@ TEST(TableQuestion, AnOrdinaryWordIsNoNameButAKindIs) {
   EXPECT_TRUE(judged(csv, "How much for food, plus tax?", food).starts_with("78 / Some rows have"));
   EXPECT_TRUE(
       judged(csv, "Next, how much is it all?", kSumOfAmount).starts_with("125 / Some rows have"));
+  EXPECT_TRUE(judged(csv, "Next, how much at Tesco?",
+                     R"(SELECT SUM("amount") FROM t WHERE "payee" = 'TESCO';)")
+                  .starts_with("78 /"));
+  EXPECT_TRUE(judged("who,km\nMax,3\nMax,4\nAnn,9\nAnn,1\n", "What is the max distance?",
+                     "SELECT MAX(km) FROM t;")
+                  .starts_with("9"));
   EXPECT_TRUE(judged(csv, "How much at NEXT?", kSumOfAmount).starts_with("! the model left"));
   EXPECT_TRUE(judged(csv, "What did the car cost?", kSumOfAmount).starts_with("! the model left"));
 }
@@ -400,6 +408,7 @@ TEST(TableQuestion, AWordMatchesWholeWordsAndTheirPlurals) {
                   .starts_with("59 / Left out, because they have the word only inside a longer "
                                "one: “Kaltmiete”. With them, the result is 659."));
   EXPECT_TRUE(sum("газ за май,5\nмагазин,30\n", "LIKE '%газ%'").starts_with("5 /"));
+  EXPECT_TRUE(sum("Wine bar,5\nPottery Barn,30\n", "LIKE '%bar%'").starts_with("5 /"));
   EXPECT_EQ(sum("五月房租,5\n房租押金,30\n", "LIKE '%房租%'"), "35");
   EXPECT_EQ(sum("Rent-May,5\nrent2026,30\n", "LIKE '%rent%'"), "35");
   EXPECT_TRUE(sum("Kaltmiete,5\nWarmmiete,30\n", "LIKE '%miete%'")

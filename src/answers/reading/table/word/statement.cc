@@ -93,7 +93,7 @@ Statement::Statement(std::string question, std::string_view language, const Verd
     : question_(std::move(question)),
       language_(language),
       known_(question_ + rows_text(verdict.outcome, kStatedValuesMax, sheet)),
-      may_be_share_(known_.contains('%') || names_share(document::comparable(known_)) ||
+      may_be_share_(question_.contains('%') || names_share(document::comparable(question_)) ||
                     in_words(verdict.formula).text().contains(" / ")) {
   const Query& query = verdict.formula.queries[0];
   for (const std::vector<Outcome::Value>& line : verdict.outcome.lines) {

@@ -68,17 +68,20 @@ bool shows_calculation(std::string_view answer, const Sentence& query) {
   });
 }
 
-std::string_view without_calculation(std::string_view answer) {
-  std::string_view rest = answer;
-  const std::string_view first = take_before(rest, "\n\n");
-  const std::string_view line = take_before(rest, "\n");
+std::string_view calculation_in(std::string_view answer) {
+  take_before(answer, "\n\n");
+  const std::string_view line = take_before(answer, "\n");
   const bool is_ours = line.find(" → ") != line.npos &&
                        std::ranges::any_of(kTranslatedInto, [&](std::string_view it) {
                          const std::string words =
                              translated(say("table_calculated", "\n", ""), it);
                          return line.starts_with(words.substr(0, words.find('\n')));
                        });
-  return is_ours ? first : answer;
+  return is_ours ? line : "";
+}
+
+std::string_view without_calculation(std::string_view answer) {
+  return calculation_in(answer).empty() ? answer : take_before(answer, "\n\n");
 }
 
 }  // namespace murmur::table

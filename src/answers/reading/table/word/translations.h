@@ -20,4 +20,7 @@ namespace murmur::table {
 /// imitate them, and so make its own guess look checked.
 [[nodiscard]] std::string_view without_calculation(std::string_view answer);
 
+/// Returns the line below its sentence in which an answer shows its calculation; or an empty text.
+[[nodiscard]] std::string_view calculation_in(std::string_view answer);
+
 }  // namespace murmur::table
