@@ -47,14 +47,13 @@ test('a response is polled, streamed and deleted', async (t) => {
   assert.equal((await responses.retrieve(id)).status, 'in_progress');
   assert.ok(isOnDisk(node, 'my secret'));
   generation.end('A rare ', 'answer.');
-  const response = await ended(client, created);
-  assert.deepEqual([response.status, textOf(response)], ['completed', 'A rare answer.']);
+  const { output_text, ...response } = await ended(client, created); // the SDK adds that field
+  assert.deepEqual([response.status, output_text], ['completed', 'A rare answer.']);
   for (const name of ['id', 'created_at', 'model', 'metadata', 'background']) {
     assert.deepEqual(response[name], created[name], name);
   }
   assert.ok(!isOnDisk(node, 'my secret'));
-  // The SDK adds this field, but not when it cancels.
-  assert.deepEqual({ ...(await responses.cancel(id)), output_text: textOf(response) }, response);
+  assert.deepEqual(await responses.cancel(id), response);
 
   const all = eventsOf(node, id);
   assert.equal(await all.done, undefined);
