@@ -134,10 +134,12 @@ def main() -> None:
         for name in args.sets:
             part = f"{name}, tune" if args.tune else name
             for case in sample(benchmark.cases(name), args.count, args.seed, args.tune):
-                for way in args.ask:
-                    trial = f"{origin['model']}/{way.name}/{part}/{case['id']}"
+                trials = [f"{origin['model']}/{it.name}/{part}/{case['id']}" for it in args.ask]
+                for way, trial in zip(args.ask, trials, strict=True):
                     if trial in finished or not re.search(args.only, case["id"]):
                         continue
+                    if args.only_misses and runs.is_solved(args.out, trials[0]):
+                        break
                     record = {"trial": trial, **origin, "set": part, "way": way.name}
                     record |= {"id": case["id"], "expected": case["expected"]}
                     fields = {"model": way.model, "max_tokens": args.tokens, **way.sampling()}

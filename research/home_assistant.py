@@ -76,7 +76,7 @@ def measure(args: argparse.Namespace) -> None:
                 small_home.write_dataset(name, dataset)
             job = {"out": str(args.out.resolve()), "origin": origin, "ways": ways}
             job |= {"set": name, "is_own": is_own, "only": args.only}
-            job |= {"alternate": args.alternate, "turns": args.turns}
+            job |= {"alternate": args.alternate, "turns": args.turns, "misses": args.only_misses}
             environment = os.environ | {
                 "ACTING_JOB": json.dumps(job),
                 "PYTHONPATH": os.pathsep.join(map(str, (harness, homes, HERE))),

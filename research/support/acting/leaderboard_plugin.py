@@ -18,7 +18,7 @@ from unittest.mock import patch
 
 import ollama
 import pytest
-from support.acting.runs import progress
+from support.acting.runs import is_solved, progress
 from testbed.api import Json
 from testbed.records import append, finished_in
 from testbed.say import say
@@ -116,6 +116,8 @@ async def record_case(
     hass: Any, eval_task: Any, model_id: str, context_device_id: str | None, capsys: Any
 ) -> AsyncIterator[None]:
     """Writes the case's record in place of the harness's file."""
+    if JOB["misses"] and is_solved(OUT, trial_of(eval_task, next(iter(JOB["ways"])))):
+        pytest.skip()
     way = JOB["ways"][model_id]
     timers: list[str] = []
     if JOB["is_own"]:

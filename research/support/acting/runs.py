@@ -62,6 +62,15 @@ def add_ways(parser: argparse.ArgumentParser) -> None:
         metavar="NAME[@TEMPERATURE]",
         help="the model names to ask, such as murmur and local@0; default: murmur",
     )
+    parser.add_argument(
+        "--only-misses",
+        action="store_true",
+        help="ask the further names only where the first is wrong, which shows what it loses",
+    )
+
+
+def is_solved(out: pathlib.Path, trial: str) -> bool:
+    return any(it["trial"] == trial and it["right"] for it in read_records(out))
 
 
 def origin_of(murmur: pathlib.Path, model: str, out: pathlib.Path) -> Json:
