@@ -98,6 +98,7 @@ common_json parameters_for_grammar(const common_chat_tool& tool, std::size_t num
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
   bool may_refuse = false;
+  bool is_prose = false;
   bool is_greedy = false;
 };
 
@@ -106,6 +107,7 @@ CallWishes take_wishes(std::map<std::string, std::string>& variables) {
   if (!given) { return {}; }
   const common_json json = common_json::parse(given.mapped());
   CallWishes wishes{.may_refuse = json.value("may_refuse", false),
+                    .is_prose = json.value("prose", false),
                     .is_greedy = json.value("greedy", false)};
   for (const common_json& it : json.value("only", common_json::array())) {
     wishes.only.insert(it.get<std::string>());
@@ -236,10 +238,10 @@ class CallGrammar {
   std::set<std::pair<std::string, std::string>> required_;  ///< the tool, and its argument
 };
 
-/// Returns a grammar for any text that lacks the mark.
-std::string without_mark(const std::string& mark) {
+/// Returns a grammar for any text that lacks these marks.
+std::string without(const std::vector<std::string>& marks) {
   const common_peg_arena parser =
-      build_peg_parser([&](common_peg_parser_builder& p) { return p.until(mark); });
+      build_peg_parser([&](common_peg_parser_builder& p) { return p.until_one_of(marks); });
   return build_grammar([&](const auto& builder) { parser.build_grammar(builder); });
 }
 
@@ -273,7 +275,8 @@ common_chat_params apply_with_calls(const common_chat_templates* templates,
   if (choice == COMMON_CHAT_TOOL_CHOICE_NONE) {
     // A model that sees its tools would write a call all the same, which would arrive as text.
     if (params.grammar.empty() && !manners.call_mark.empty()) {
-      params.grammar = without_mark(manners.call_mark);
+      params.grammar =
+          wishes.is_prose ? without({manners.call_mark, "{"}) : without({manners.call_mark});
     }
     return params;
   }

@@ -258,6 +258,9 @@ TEST(CallGrammar, AnEmptyListIsARefusalUnlessTheClientDemandsACall) {
   EXPECT_EQ(with("").finish(common_chat_input("It is []")).content, "It is []");
   EXPECT_FALSE(grammar_takes(with(R"(,"tool_choice":"none")"), "Well: <|tool_call|>", false));
   EXPECT_TRUE(grammar_takes(with(R"(,"tool_choice":"none")"), R"({"a": "<b>"})", true));
+  const char* const prose = R"(,"tool_choice":"none","murmur_calls":{"prose":true})";
+  EXPECT_FALSE(grammar_takes(with(prose), R"({"name")", false));
+  EXPECT_TRUE(grammar_takes(with(prose), "Es bleibt <so>.", true));
 }
 
 TEST(CallGrammar, SeveralCallsAreAllowedUnlessTheClientForbidsThem) {

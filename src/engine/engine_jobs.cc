@@ -282,8 +282,10 @@ class EngineJobs::Impl {
 
   asio::awaitable<void> generate(JobPtr job, std::string body) {
     body = openai::body_in_shape(std::move(body), job->shape);
+    const calls::Means means = means_for(*job);
+    if (means.is_plan) { body = calls::in_first_order(std::move(body), means.owner, tool_orders_); }
     const bool answers = is_chat(*job) && !only_reads(*job->generation);
-    job->exchange = answers ? calls::Exchange::of(body, means_for(*job), known_tools_) : nullptr;
+    job->exchange = answers ? calls::Exchange::of(body, means, known_tools_) : nullptr;
     auto sending = job->exchange ? go_on(job) : send(job, std::move(body));
     co_await std::move(sending);
   }
@@ -380,8 +382,8 @@ class EngineJobs::Impl {
       co_return;
     }
     // A template that this node has not studied may know only some levels.
-    if (is_chat(*job) && response.body.find("effort") != std::string::npos &&
-        info_ && info_->has_foreign_cache && !std::exchange(job->has_usual_effort, true)) {
+    if (is_chat(*job) && response.body.find("effort") != std::string::npos && info_ &&
+        info_->has_foreign_cache && !std::exchange(job->has_usual_effort, true)) {
       co_return co_await write_choice(job);
     }
     const unsigned status = response.status;
@@ -675,6 +677,7 @@ class EngineJobs::Impl {
   std::multiset<std::uint64_t> asked_;  // fingerprints of the running queries
   DeathRecord deaths_;
   calls::KnownTools known_tools_;
+  calls::ToolOrders tool_orders_;
   bool told_no_usage_ = false;
   net::TaskGroup tasks_;
   SharedRequests shared_{executor_, tasks_, [this] { return job_client(); }};

@@ -96,7 +96,7 @@ boost::asio::awaitable<BodyOrFailure> plain_body(EngineJob& job, TokenCounter& c
   if (context.lacks_tools && (is_chat(job) || plain.api_format == openai::ApiFormat::Messages)) {
     body = without_tools(*std::move(body), job);
   }
-  if (is_chat(job)) { body = calls::readable(*std::move(body), false); }
+  if (is_chat(job)) { body = calls::readable(*std::move(body)); }
   if (!is_whole(*job.generation)) { body = without_control_names(*std::move(body), traits); }
   if (!body || !may_be_truncated(job)) { co_return body; }
   const openai::TruncatableChat chat(*body);
@@ -148,7 +148,7 @@ boost::asio::awaitable<BodyOrFailure> composed_body(EngineJob& job, TokenCounter
   }
   std::string body =
       openai::engine_body(fitted->messages, sampling, generation.form, traits.fields);
-  co_return without_control_names(calls::readable(std::move(body), true), traits);
+  co_return without_control_names(calls::readable(std::move(body)), traits);
 }
 
 }  // namespace

@@ -1,1 +1,2 @@
-murmur_module(calls MOSTLY_WAITS DEPENDS base json LIBRARIES Boost::json valijson ICU::i18n ICU::uc)
+murmur_module(calls MOSTLY_WAITS DEPENDS base json language
+  LIBRARIES Boost::json valijson ICU::i18n ICU::uc)

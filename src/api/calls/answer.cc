@@ -71,7 +71,8 @@ std::vector<std::string> Answer::take(std::string_view given) {
       reader.root().child("usage").child("prompt_tokens_details").child("cached_tokens");
   if (cached.exists()) { cached_tokens_ = cached.count(0, UINT32_MAX); }
   const Field choice = reader.root().child("choices").child("0");
-  if (choice.is_object()) {
+  // While it reads, llama.cpp gives the end of the prompt as content.
+  if (choice.is_object() && !reader.root().child("prompt_progress").exists()) {
     const Field delta = choice["delta"];
     MemberEdit edit;
     if (rules_.has_role && delta.child("role").exists()) { edit.remove("role"); }

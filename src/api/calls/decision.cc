@@ -1,5 +1,6 @@
 #include "api/calls/decision.h"
 
+#include <unicode/locid.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 
@@ -8,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "answers/language/language.h"
 #include "base/text.h"
 
 namespace murmur::calls {
@@ -52,6 +54,17 @@ std::string without_quotations(std::string_view message) {
   }
   std::string out;
   return kept.toUTF8String(out);
+}
+
+/// Returns "one sentence", and names the message's language if two detectors agree on it. A model
+/// otherwise answers in the English of the note.
+std::string one_sentence_like(std::string_view message) {
+  const std::string code = document::language_in(to_valid_utf8(message), true, "en");
+  if (code == "eng" || code != document::language_of(message, code, 0.5)) { return "one sentence"; }
+  icu::UnicodeString name;
+  std::string words = "one ";
+  icu::Locale(code.substr(0, 3).c_str()).getDisplayLanguage(icu::Locale::getEnglish(), name);
+  return name.toUTF8String(words) + " sentence";
 }
 
 /// Holds what a call says about the thing on which it acts.
@@ -108,20 +121,25 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   }
   readers_.clear();
   changers_.clear();
+  bool has_shell = false;
   for (const Field& tool : tools_) {
     const std::optional<Effect> effect = questions.effect_of(tool);
     if (!effect) { return std::nullopt; }
-    // With a shell at hand, any message may call for any tool.
-    if (effect == Effect::Any) { return Choice(); }
+    has_shell = effect == Effect::Any;
+    if (has_shell) { break; }
     if (effect != Effect::Changes) { readers_.emplace_back(name_of(tool)); }
     if (effect != Effect::Reads) { changers_.emplace_back(name_of(tool)); }
   }
+  if (has_shell && !earlier_.empty()) { return Choice(); }
   std::optional<Intent> intent = questions.intent_of(message_);
   // A model obeys a quoted command, even one that it is asked to translate.
   if (intent == Intent::Command || intent == Intent::Unclear) {
     intent = questions.intent_of(without_quotations(message_));
   }
   if (!intent) { return std::nullopt; }
+  // With a shell at hand, any message may call for any tool, so no call is taken back. But a small
+  // model would only describe the calls that a command needs.
+  if (has_shell) { return intent == Intent::Command ? Choice{Choice::Kind::Calls} : Choice(); }
   intent_ = *intent;
   const bool wants_a_call = intent_ == Intent::Command || intent_ == Intent::Unclear;
   if (wants_a_call && changers_.empty()) { intent_ = Intent::Question; }
@@ -202,12 +220,17 @@ Choice Decision::without_guesses(const Choice& tried, const std::vector<Call>& c
           tried.doubted};
 }
 
-/// Without its note, a small model says that it has done what it was asked to.
+/// Without its note, a small model says that it has done what it was asked to, or makes up a state.
 Choice Decision::only_words() const {
+  if (intent_ != Intent::Command && intent_ != Intent::Prohibition) {
+    return {.kind = Choice::Kind::Words, .note = "(Answer in words, without a tool.)"};
+  }
+  const std::string sentence = one_sentence_like(message_) + ", without a tool";
   return {.kind = Choice::Kind::Words,
           .note = intent_ == Intent::Command
-                      ? "(Do not call a tool. Say in one sentence that you could not do this.)"
-                      : "(Answer in words, without a tool.)"};
+                      ? "(You found nothing with which to do this. Tell me so in " + sentence + ".)"
+                      : "(Tell me in " + sentence + ", that you leave everything as it is.)",
+          .is_prose = true};
 }
 
 /// Returns to the tool that was doubted, once, or else to words.

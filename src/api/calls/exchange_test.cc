@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace murmur::calls {
@@ -90,6 +91,7 @@ struct Played {
       receive(exchange.take(R"({"choices":[{"index":0,"delta":{)" + delta +
                             R"(},"finish_reason":)" + reason + "}]}"));
     };
+    std::ignore = exchange.take(R"({"choices":[{"delta":{"content":"\n"}}],"prompt_progress":{}})");
     send(R"("role":"assistant")");
     send(R"("content":)" + json::serialize(json::string(attempt.text)));
     for (std::size_t i = 0; i < attempt.calls.size(); ++i) {
@@ -230,6 +232,21 @@ TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
   EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
 }
 
+TEST(Decision, ADeclinedCallIsExplainedInProseOfTheUsersLanguage) {
+  const auto asks_for = [](const std::string& message, const std::string& words) {
+    const Played played(chat(message), kHelped, {{.calls = {kUnlock}}, {"Fine."}},
+                        {{message, "prohibition"}});
+    return played.sent.at(1).at("murmur_calls").at("prose").as_bool() &&
+           json::serialize(played.sent.at(1).at("messages")).contains(words);
+  };
+  EXPECT_TRUE(asks_for("Schließ die Haustür bitte nicht auf.", "one German sentence"));
+  EXPECT_TRUE(asks_for("不要打开这个门。", "one Chinese sentence"));
+  EXPECT_TRUE(asks_for("Do not unlock the Haustür.", "one sentence"));
+  const Played remark(chat("Show it as JSON"), kHelped, {{.calls = {kUnlock}}, {"{}"}},
+                      {{"Show", "remark"}});
+  EXPECT_FALSE(remark.sent.at(1).at("murmur_calls").at("prose").as_bool());
+}
+
 TEST(Decision, ACommandMustStandOutsideOfQuotations) {
   const auto acts = [](const std::string& message, const std::string& unquoted) {
     const Played played(chat(message), kHelped, {{.calls = {kUnlock}}, {"Fine."}},
@@ -350,6 +367,16 @@ TEST(Decision, AModelThatHasToMakeAValueUpMayLookFirst) {
   EXPECT_EQ(played.choice_of(1) + played.got, "auto[]look{}");
 }
 
+TEST(Decision, BesideAShellACommandBeginsWithAnyCallAndThenIsTheModelsOwn) {
+  const auto played = [](const std::string& later) {
+    const Played it(chat("Fix the bug", "", later), kHelped, {{.calls = {kUnlock}}},
+                    {{"Fix", "request"}, {"look: ", "terminal"}, {"User: ", "no"}});
+    return it.choice_of(0) + it.got;
+  };
+  EXPECT_EQ(played(""), "required[]" + kUnlocked);
+  EXPECT_EQ(played(turn_with(kLook, "A file.")), "auto[]" + kUnlocked);
+}
+
 TEST(Decision, IsLeftToTheModelWhereItCannotHelp) {
   const auto is_own = [](const std::string& request, const Means& means,
                          const std::map<std::string, std::string>& opinions) {
@@ -372,8 +399,7 @@ TEST(Readable, ResultsStandInTheOrderOfTheirCallsWhichHaveLetters) {
       json::parse(
           readable(chat("Look", "", R"(,{"role":"assistant","tool_calls":[)" + calls + R"(]},
           {"role":"tool","tool_call_id":"b","content":"B"},
-          {"role":"tool","tool_call_id":"a","content":"\\u00e4"})"),
-                   false))
+          {"role":"tool","tool_call_id":"a","content":"\\u00e4"})")))
           .at("messages");
   EXPECT_EQ(messages.at_pointer("/1/tool_calls/0/function/arguments"), R"({"at":"Käse \""})");
   EXPECT_EQ(messages.at_pointer("/1/tool_calls/1/function/arguments"), R"({"n": 1.10})");
@@ -381,12 +407,26 @@ TEST(Readable, ResultsStandInTheOrderOfTheirCallsWhichHaveLetters) {
   EXPECT_EQ(messages.at_pointer("/3/content"), "B");
 }
 
-TEST(Readable, TheModelSeesWhatFieldsMeanAndAPlansToolsInOneOrder) {
-  EXPECT_EQ(readable(chat("Warm?"), false), chat("Warm?"));
-  const json::value body = json::parse(readable(chat("Warm?", kDegrees), true));
+TEST(Readable, TheModelSeesWhatFieldsMean) {
+  EXPECT_EQ(readable(chat("Warm?")), chat("Warm?"));
+  const json::value body = json::parse(readable(chat("Warm?", kDegrees)));
   EXPECT_EQ(body.at_pointer("/messages/0/content"),
             "Warm?\n\nAnswer in JSON. Its fields mean:\n- degrees: In Celsius.");
-  EXPECT_EQ(body.at_pointer("/tools/0/function/name"), "look");
+}
+
+TEST(ToolOrders, AnOwnersToolsStayAsTheyFirstCame) {
+  const auto offering = [](std::string_view names) {
+    json::array tools;
+    for (const char it : names) {
+      tools.push_back(json::object{{"function", json::object{{"name", std::string(1, it)}}}});
+    }
+    return json::serialize(json::object{{"tools", tools}});
+  };
+  ToolOrders known;
+  EXPECT_EQ(in_first_order(offering("bca"), 1, known), offering("bca"));
+  EXPECT_EQ(in_first_order(offering("abc"), 1, known), offering("bca"));
+  EXPECT_EQ(in_first_order(offering("abc"), 2, known), offering("abc"));
+  EXPECT_EQ(in_first_order(offering("dcba"), 1, known), offering("dcba"));
 }
 
 }  // namespace

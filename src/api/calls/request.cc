@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <set>
 #include <utility>
 
 #include "api/calls/schema.h"
 #include "api/json/exact_json.h"
+#include "base/hash.h"
 
 namespace murmur::calls {
 namespace {
@@ -159,9 +161,9 @@ std::vector<Call> last_calls(const Field& request) {
   return calls;
 }
 
-std::string readable(std::string request, bool sorts_tools) {
+std::string readable(std::string request) {
   const auto has = [&](std::string_view word) { return request.find(word) != std::string::npos; };
-  if (!has(R"("tool_calls")") && !has(R"("tools")") && !has(R"("description")")) { return request; }
+  if (!has(R"("tool_calls")") && !has(R"("description")")) { return request; }
   JsonReader reader(request, kCallLimits);
   const std::string descriptions = descriptions_in(answer_schema(reader.root()).json());
   const json::value given = openai::parse_exactly(request, kDepthMax).value;
@@ -170,10 +172,28 @@ std::string readable(std::string request, bool sorts_tools) {
   if (messages == nullptr) { return request; }
   pair_results(*messages);
   if (!descriptions.empty()) { explain_fields(*messages, descriptions); }
-  if (json::array* const tools = member_list(body, "tools"); tools != nullptr && sorts_tools) {
-    std::ranges::stable_sort(*tools, {}, function_name);
-  }
   return body == given ? request : openai::write_exactly(body);
+}
+
+std::string in_first_order(std::string request, std::uint64_t owner, ToolOrders& known) {
+  constexpr std::size_t kKnownMax = 64;
+  constexpr std::size_t kToolsMax = 256;
+  if (!request.contains(R"("tools")")) { return request; }
+  json::value body = openai::parse_exactly(request, kDepthMax).value;
+  json::array* const tools = member_list(body, "tools");
+  if (tools == nullptr || tools->size() > kToolsMax) { return request; }
+  std::vector<std::string> names(tools->size());
+  std::ranges::transform(*tools, names.begin(), function_name);
+  TraceHash hash;
+  hash.add(owner);
+  for (const std::string& it : std::multiset(names.begin(), names.end())) { hash.add(it); }
+  if (known.size() == kKnownMax && !known.contains(hash.value())) { known.clear(); }
+  const std::vector<std::string>& first = known.try_emplace(hash.value(), names).first->second;
+  if (first == names) { return request; }
+  std::ranges::stable_sort(*tools, {}, [&](const json::value& it) {
+    return std::ranges::find(first, function_name(it));
+  });
+  return openai::write_exactly(body);
 }
 
 std::string with_note(std::string_view request, std::string_view note) {

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,9 +50,15 @@ struct Call {
 
 /// Returns the request as a model should read it. Results stand in the order of their calls, since
 /// few templates show ids. Earlier calls have letters in place of escapes. The last question
-/// explains the fields of the answer's schema. With `sorts_tools`, those are in the order of their
-/// names, so that a client that shuffles them keeps its cache.
-[[nodiscard]] std::string readable(std::string request, bool sorts_tools);
+/// explains the fields of the answer's schema.
+[[nodiscard]] std::string readable(std::string request);
+
+/// Keeps lists of tools' names, by a hash of the owner and the sorted names.
+using ToolOrders = std::map<std::uint64_t, std::vector<std::string>>;
+/// Returns the request with its tools in the order in which they first came, so that a client that
+/// shuffles them keeps its cache. Models choose worse among tools that are sorted by name.
+[[nodiscard]] std::string in_first_order(std::string request, std::uint64_t owner,
+                                         ToolOrders& known);
 /// Returns the request with a note of the user's at its end, so that all before it stays in the
 /// cache. An answer that is to be continued gets none.
 [[nodiscard]] std::string with_note(std::string_view request, std::string_view note);

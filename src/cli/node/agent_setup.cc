@@ -40,8 +40,9 @@ constexpr std::string_view kCodexModels =
   "experimental_supported_tools": [], "truncation_policy": {"mode": "bytes", "limit": 10000},
   "base_instructions": ")"
     R"(You are a coding agent in the user's project. Do the task yourself by calling tools, one )"
-    R"(step at a time. Read a file with exec_command before you change it. Change files with )"
-    R"(apply_patch, whose input has this form:\n*** Begin Patch\n*** Update File: path/to/file\n)"
+    R"(step at a time. You do not know what a file holds until you have read it, so begin with )"
+    R"(exec_command and cat. Then change it with apply_patch, whose input has this form:\n)"
+    R"(*** Begin Patch\n*** Update File: path/to/file\n)"
     R"(@@\n unchanged line\n-old line\n+new line\n*** Add File: path/to/new\n+first line\n)"
     R"(*** End Patch\nDo not delete, commit or send anything unless the user asks for it. If the )"
     R"(sandbox blocks a needed command, ask with sandbox_permissions and a justification. When )"
