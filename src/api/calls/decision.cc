@@ -170,8 +170,8 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   });
 }
 
-/// Returns the optional texts for which the conversation has no source. The call must name a thing
-/// of the program's without them.
+/// Returns the optional texts for which the conversation has no source, or that repeat an earlier
+/// one. The call must name a thing of the program's without them.
 std::vector<std::string> Decision::guesses_in(const Call& call) const {
   const auto tool = std::ranges::find(tools_, call.name, name_of);
   if (tool == tools_.end() || !changes(call)) { return {}; }
@@ -182,7 +182,10 @@ std::vector<std::string> Decision::guesses_in(const Call& call) const {
   std::vector<std::string> guesses;
   for (std::size_t i = 1; i < target.texts.size(); ++i) {
     const std::string& key = target.keys[i];
-    if (!is_in(conversation_, key) && !is_in(folded(message_), target.texts[i]) &&
+    const std::string& text = target.texts[i];
+    const bool has_source =
+        is_in(folded(message_), text) && &*std::ranges::find(target.texts, text) == &text;
+    if (!is_in(conversation_, key) && !has_source &&
         !schema.child("properties").child(key).child("enum").exists() &&
         std::ranges::none_of(required, [&](const Field& it) { return it.if_text() == key; })) {
       guesses.push_back(key);
@@ -191,9 +194,9 @@ std::vector<std::string> Decision::guesses_in(const Call& call) const {
   return guesses;
 }
 
-/// Without its note, a small model fills each optional argument, with values that it makes up.
+/// It has no note, so that a model that would call by itself makes its own call.
 Choice Decision::acting() const {
-  return {Choice::Kind::Calls, changers_, "(Use as few arguments as possible.)"};
+  return {.kind = Choice::Kind::Calls, .tools = changers_, .may_guess = true};
 }
 
 /// A program may apply a call that names nothing to whatever it has, or to all of it.
@@ -204,7 +207,7 @@ Choice Decision::naming() const {
 
 /// Only the model can tell a made-up value from one that the user has given in other words.
 Choice Decision::without_guesses(const Choice& tried, const std::vector<Call>& calls) const {
-  if (tried.note != acting().note) { return tried; }
+  if (!tried.may_guess) { return tried; }
   std::set<std::string> tools;
   std::set<std::string> guesses;
   for (const Call& call : calls) {
@@ -238,7 +241,9 @@ Choice Decision::giving_up(const Choice& tried) const {
   if (tried.doubted.empty() || std::ranges::count(tried.tools, tried.doubted) > 0) {
     return only_words();
   }
-  return {Choice::Kind::Calls, {tried.doubted}, tried.note, tried.doubted};
+  Choice again = tried;
+  again.tools = {tried.doubted};
+  return again;
 }
 
 Choice Decision::after_refusal(const Choice& tried) const {

@@ -22,6 +22,7 @@ struct Choice {
   std::vector<std::string> tools = {};  ///< for Calls
   std::string note = {};                ///< for the model, after the last message
   std::string doubted = {};             ///< the tool to return to, if none of the others is better
+  bool may_guess = false;               ///< for Calls: nothing has warned it of made-up arguments
   bool is_prose = false;                ///< for Words: the model may not write its call as JSON
 
   friend bool operator==(const Choice&, const Choice&) = default;

@@ -329,10 +329,13 @@ TEST(Decision, AModelMayThinkAgainAboutAnOptionalTextThatHasNoSource) {
   const std::string guessed = R"({"book":"Emma","to":"Al","branch":"North"})";
   const Played twice = played("Lend Emma to Al", guessed);
   ASSERT_EQ(twice.sent.size(), 2U);
+  EXPECT_EQ(twice.sent[0].at("messages").at(1).at("content"), "Lend Emma to Al");
   EXPECT_EQ(twice.choice_of(1), R"(required["lend"])");
   EXPECT_NE(json::serialize(twice.sent[1]).find("asked for them: branch.)"), std::string::npos);
   EXPECT_EQ(twice.got, "lend" + guessed);
   EXPECT_EQ(played("Lend Emma to Al in the north", guessed).sent.size(), 1U);
+  EXPECT_EQ(played("Lend Emma to Al", R"({"book":"Emma","to":"Al","branch":"Al"})").sent.size(),
+            2U);
   for (const char* it : {R"({"book":"Emma","to":"Bo","shelf":"3","term":"week"})",
                          R"({"book":"Faust","to":"Al","branch":"North"})"}) {
     EXPECT_EQ(played("Lend Emma or Faust to Al", it).sent.size(), 1U) << it;
