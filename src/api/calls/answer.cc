@@ -71,8 +71,7 @@ std::vector<std::string> Answer::take(std::string_view given) {
       reader.root().child("usage").child("prompt_tokens_details").child("cached_tokens");
   if (cached.exists()) { cached_tokens_ = cached.count(0, UINT32_MAX); }
   const Field choice = reader.root().child("choices").child("0");
-  // While it reads, llama.cpp gives the end of the prompt as content.
-  if (choice.is_object() && !reader.root().child("prompt_progress").exists()) {
+  if (choice.is_object()) {
     const Field delta = choice["delta"];
     MemberEdit edit;
     if (rules_.has_role && delta.child("role").exists()) { edit.remove("role"); }
@@ -80,7 +79,9 @@ std::vector<std::string> Answer::take(std::string_view given) {
       const std::string passed = take_pieces(pieces.entries());
       passed.empty() ? edit.remove("tool_calls") : edit.set("tool_calls", "[" + passed + "]");
     }
-    const std::string_view words = delta.child("content").if_text().value_or("");
+    // While it reads, llama.cpp gives the end of the prompt as content.
+    const bool is_reading = reader.root().child("prompt_progress").exists();
+    const std::string_view words = is_reading ? "" : delta.child("content").if_text().value_or("");
     text_ += words;
     const bool holds = rules_.drops_words || (text_.size() < rules_.held_words && !has_streamed_);
     if (holds && !words.empty()) { edit.remove("content"); }

@@ -92,7 +92,7 @@ struct Played {
                             R"(},"finish_reason":)" + reason + "}]}"));
     };
     std::ignore = exchange.take(R"({"choices":[{"delta":{"content":"\n"}}],"prompt_progress":{}})");
-    send(R"("role":"assistant")");
+    receive(exchange.take(R"({"choices":[{"delta":{"role":"assistant"}}],"prompt_progress":{}})"));
     send(R"("content":)" + json::serialize(json::string(attempt.text)));
     for (std::size_t i = 0; i < attempt.calls.size(); ++i) {
       const Call& it = attempt.calls[i];
