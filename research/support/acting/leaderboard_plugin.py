@@ -117,7 +117,7 @@ async def record_case(
 ) -> AsyncIterator[None]:
     """Writes the case's record in place of the harness's file."""
     if JOB["misses"] and is_solved(OUT, trial_of(eval_task, next(iter(JOB["ways"])))):
-        pytest.skip()
+        pytest.skip("--only-misses: the first way was right")
     way = JOB["ways"][model_id]
     timers: list[str] = []
     if JOB["is_own"]:
