@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "answers/language/language.h"
+#include "answers/language/words.h"
 #include "base/text.h"
 
 namespace murmur::calls {
@@ -54,6 +55,11 @@ std::string without_quotations(std::string_view message) {
   }
   std::string out;
   return kept.toUTF8String(out);
+}
+
+std::string last_sentence_of(const std::string& text) {
+  const std::vector<document::Span> sentences = document::sentences_in(text);
+  return sentences.empty() ? text : std::string(sentences.back().in(text));
 }
 
 /// Returns "one sentence", and names the message's language if two detectors agree on it. A model
@@ -135,6 +141,10 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   // A model obeys a quoted command, even one that it is asked to translate.
   if (intent == Intent::Command || intent == Intent::Unclear) {
     intent = questions.intent_of(without_quotations(message_));
+  }
+  // A task for an agent tells of a fault first, and asks for the cure last.
+  if (has_shell && intent && intent != Intent::Command) {
+    intent = questions.intent_of(last_sentence_of(without_quotations(message_)));
   }
   if (!intent) { return std::nullopt; }
   // With a shell at hand, any message may call for any tool, so no call is taken back. But a small
@@ -261,9 +271,11 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
   };
   const Target target(call, tool);
   const bool is_general = parameters_of(tool).child("required").size() == 0;
+  const bool is_listed = std::ranges::any_of(
+      target.texts, [&](const std::string& it) { return is_in(programs_texts_, it); });
   const auto fits = holds([&](const std::string& it) {
     if (call.name == tried.doubted) { return std::optional(true); }
-    return intent_ == Intent::Command ? questions.can_do(tool, it)
+    return intent_ == Intent::Command ? questions.can_do(tool, it, is_listed)
                                       : questions.fits(tool, it, is_general);
   });
   if (!fits) { return std::nullopt; }
@@ -273,8 +285,7 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
     others.tools.insert(others.tools.end(), readers_.begin(), readers_.end());
     std::erase(others.tools, call.name);
     // A model also doubts a right tool, if its few words do not cover a thing of the program's.
-    const auto is_listed = [&](const std::string& it) { return is_in(programs_texts_, it); };
-    if (std::ranges::any_of(target.texts, is_listed)) {
+    if (is_listed) {
       const auto may_fit = questions.fits(tool, message_, true);
       if (!may_fit) { return std::nullopt; }
       if (*may_fit) { others.doubted = call.name; }

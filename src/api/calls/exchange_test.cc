@@ -68,14 +68,16 @@ struct Played {
     receive(step.chunks);
   }
 
-  /// An opinion is the word for the questions that begin with its key, or "hardly" for a weak no.
+  /// An opinion is the word for the questions that begin with its key, or "hardly" for a weak no,
+  /// or "maybe" for a weak yes.
   static std::string opinion(const json::value& question,
                              const std::map<std::string, std::string>& opinions) {
-    const json::string& text = question.at("messages").as_array().back().at("content").as_string();
-    const auto doubts = [&](const auto& it) {
-      return text.starts_with(it.first) && it.second == "hardly";
-    };
-    if (std::ranges::any_of(opinions, doubts)) { return R"({"odds":[0.05,0.95]})"; }
+    json::string text = question.at("messages").as_array().back().at("content").as_string();
+    text += '$';  // so that a key can stand for a whole question
+    for (const auto& [start, word] : opinions) {
+      if (text.starts_with(start) && word == "hardly") { return R"({"odds":[0.05,0.95]})"; }
+      if (text.starts_with(start) && word == "maybe") { return R"({"odds":[0.7,0.3]})"; }
+    }
     json::array odds;
     for (const json::value& word : question.at("words").as_array()) {
       odds.emplace_back(std::ranges::count_if(opinions, [&](const auto& it) {
@@ -275,6 +277,19 @@ TEST(Decision, ACallOnAnotherThingIsTakenBack) {
   EXPECT_EQ(got(follow_up, {{said + "Open it", "wrong"}, {said + "Is the", "right"}}), kUnlocked);
 }
 
+TEST(Decision, AThingOfWhichTheModelIsUnsureMustPassASecondQuestion) {
+  const auto got = [](const char* first, const char* second) {
+    return Played(chat("Open the shop", "", turn_with(kLook, "There is a front door.")), kHelped,
+                  {{.calls = {kUnlock}}, {"No."}},
+                  {{"Open", "request"}, {"The assistant picked", first}, {"Thing: front", second}})
+        .got;
+  };
+  EXPECT_EQ(got("maybe", "other"), "No.");
+  EXPECT_EQ(got("maybe", "same"), kUnlocked);
+  EXPECT_EQ(got("right", "other"), kUnlocked);
+  EXPECT_EQ(got("hardly", "same"), "No.");
+}
+
 TEST(Decision, ADoubtedToolIsTakenForAListedThingIfNoOtherIsBetter) {
   const auto got = [](const std::string& listed, const char* opinion, const Attempt& third) {
     return Played(chat("Open the front door", "", turn_with(kLook, listed)), kHelped,
@@ -286,6 +301,25 @@ TEST(Decision, ADoubtedToolIsTakenForAListedThingIfNoOtherIsBetter) {
   EXPECT_EQ(got("Doors: Front Door", "hardly", {}), "Not at all.");
   EXPECT_EQ(got("Doors: Front Door", "no", {"I cannot."}), "I cannot.");
   EXPECT_EQ(got("Doors: none", "yes", {"I cannot."}), "I cannot.");
+}
+
+TEST(Decision, AToolsFirstSentenceMayClearACallOnAListedThing) {
+  const auto got = [](const std::string& listed, const char* brief, const char* whole) {
+    const std::string asked = "User: Open the front door\nTool: unlock: Opens.";
+    std::string request = chat("Open the front door", "", turn_with(kLook, listed));
+    request.insert(request.find(R"("name":"unlock")"), R"("description":"Opens. For doors.",)");
+    return Played(request, kHelped, {{.calls = {kUnlock}}, {}, {"No."}},
+                  {{"Open", "request"},
+                   {"User: ", ""},
+                   {"Tool: ", "no"},
+                   {asked + "$", brief},
+                   {asked + " For", whole}})
+        .got;
+  };
+  EXPECT_EQ(got("Front Door", "yes", "no"), kUnlocked);
+  EXPECT_EQ(got("Front Door", "no", "yes"), kUnlocked);
+  EXPECT_EQ(got("Front Door", "no", "no"), "No.");
+  EXPECT_EQ(got("Nothing", "yes", "no"), "No.");
 }
 
 TEST(Decision, AQuestionGetsNoCallOfAToolThatIsSurelyUnfit) {
@@ -378,6 +412,17 @@ TEST(Decision, BesideAShellACommandBeginsWithAnyCallAndThenIsTheModelsOwn) {
   };
   EXPECT_EQ(played(""), "required[]" + kUnlocked);
   EXPECT_EQ(played(turn_with(kLook, "A file.")), "auto[]" + kUnlocked);
+}
+
+TEST(Decision, OnlyBesideAShellALastSentenceMakesACommand) {
+  const auto choice = [](const std::string& last, const char* effect) {
+    return Played(chat("It sticks. " + last), kHelped, {{"Well."}},
+                  {{"It", "remark"}, {"Fix", "request"}, {"Why", "question"}, {"look: ", effect}})
+        .choice_of(0);
+  };
+  EXPECT_EQ(choice("Fix it.", "terminal"), "required[]");
+  EXPECT_EQ(choice("Why?", "terminal"), "auto[]");
+  EXPECT_EQ(choice("Fix it.", "reads"), "auto[]");
 }
 
 TEST(Decision, IsLeftToTheModelWhereItCannotHelp) {

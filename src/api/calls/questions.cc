@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "answers/language/words.h"
 #include "base/hash.h"
 #include "base/text.h"
 
@@ -110,50 +111,43 @@ constexpr auto kFits = std::to_array<Example>({
 constexpr std::string_view kAboutTarget =
     "An assistant often picks a similar thing when the one that the user asks for does not exist. "
     "Check its work. Reply with right or wrong.";
-constexpr auto kTargets = std::to_array<Example>({
-    {"The assistant picked: Laser Jet, Office\n"
-     "The user had said: Restart the printer in the office.",
-     "right"},
-    {"The assistant picked: Drucker, Büro\n"
-     "The user had said: Starte den Scanner neu.",
-     "wrong"},
-    {"The assistant picked: Office Printer, Office\n"
-     "The user had said: Restart the printer in the archive.",
-     "wrong"},
-    {"The assistant picked: Laptop\n"
-     "The user had said: Apaga el portátil.",
-     "right"},
-    {"The assistant picked: Photo Folder\n"
-     "The user had said: Delete the tax folder.",
-     "wrong"},
-    {"The assistant picked: Dinner Booking, Harbour\n"
-     "The user had said: Cancel the harbour table.",
-     "right"},
-    {"The assistant picked: Kundenkarte\n"
-     "The user had said: Sperr die Kreditkarte.",
-     "wrong"},
-    {"The assistant picked: Wall Screen, Lobby\n"
-     "The user had said: Stop the lobby video.",
-     "right"},
-    {"The assistant picked: Cuenta de Luis\n"
-     "The user had said: Cierra la cuenta de Ana.",
-     "wrong"},
-    {"The assistant picked: Backup-Server, Labor\n"
-     "The user had said: Stopp den Rechner im Labor.",
-     "right"},
-    {"The assistant picked: Company Van, Depot\n"
-     "The user had said: Book the truck.",
-     "wrong"},
-    {"The assistant picked: Editor, Desktop\n"
-     "The user had said: Make the text larger.",
-     "right"},
-    {"The assistant picked: Etikettendrucker, Versand\n"
-     "The user had said: Leere den Drucker im Lager.",
-     "wrong"},
-    {"The assistant picked: Mobiltelefon, Werkstatt\n"
-     "The user had said: Lad das Handy auf.",
-     "right"},
+constexpr std::string_view kAboutThing =
+    "A user gives a command. Does it name the given thing, also in other words, or does it name "
+    "another thing or another place? Reply with same or other.";
+struct Pick {
+  std::string_view target;
+  std::string_view message;
+  bool is_right = false;
+};
+constexpr auto kPicks = std::to_array<Pick>({
+    {"Laser Jet, Office", "Restart the printer in the office.", true},
+    {"Drucker, Büro", "Starte den Scanner neu.", false},
+    {"Office Printer, Office", "Restart the printer in the archive.", false},
+    {"Laptop", "Apaga el portátil.", true},
+    {"Photo Folder", "Delete the tax folder.", false},
+    {"Dinner Booking, Harbour", "Cancel the harbour table.", true},
+    {"Kundenkarte", "Sperr die Kreditkarte.", false},
+    {"Wall Screen, Lobby", "Stop the lobby video.", true},
+    {"Cuenta de Luis", "Cierra la cuenta de Ana.", false},
+    {"Backup-Server, Labor", "Stopp den Rechner im Labor.", true},
+    {"Company Van, Depot", "Book the truck.", false},
+    {"Editor, Desktop", "Make the text larger.", true},
+    {"Etikettendrucker, Versand", "Leere den Drucker im Lager.", false},
+    {"Mobiltelefon, Werkstatt", "Lad das Handy auf.", true},
 });
+
+std::string as_picked(const Pick& it) {
+  return "The assistant picked: " + std::string(it.target) +
+         "\nThe user had said: " + std::string(it.message);
+}
+
+std::string as_thing(const Pick& it) {
+  std::string thing(it.target);
+  if (const std::size_t at = thing.find(", "); at != std::string::npos) {
+    thing.replace(at, 2, " (").push_back(')');
+  }
+  return "Thing: " + thing + "\nCommand: " + std::string(it.message);
+}
 
 std::string question_with(std::string_view instruction, std::span<const Example> examples,
                           std::string_view text, std::string_view words) {
@@ -177,6 +171,20 @@ std::string description_of(const Field& tool) {
   const auto text = tool.child("function").child("description").if_text();
   return std::string(name_of(tool)) + ": " +
          std::string(utf8_prefix(text.value_or(""), kTextBytesMax));
+}
+
+/// Returns a question about a pick. `words` has the answers for a right one and for a wrong one.
+std::string question_about(const Pick& pick, std::string_view instruction,
+                           std::string (*text_of)(const Pick&), const Example& words) {
+  std::array<std::string, kPicks.size()> texts;
+  std::array<Example, kPicks.size()> examples;
+  for (std::size_t i = 0; i < kPicks.size(); ++i) {
+    texts.at(i) = text_of(kPicks.at(i));
+    examples.at(i) = {texts.at(i), kPicks.at(i).is_right ? words.first : words.second};
+  }
+  JsonWriter list;
+  list.begin_array().value(words.first).value(words.second).end_array();
+  return question_with(instruction, examples, text_of(pick), list.take());
 }
 
 }  // namespace
@@ -245,7 +253,7 @@ std::optional<bool> Questions::fits(const Field& tool, std::string_view message,
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= least);
 }
 
-std::optional<bool> Questions::can_do(const Field& tool, std::string_view command) {
+std::optional<bool> Questions::can_do(const Field& tool, std::string_view command, bool is_likely) {
   constexpr double kPossible = 0.125;
   std::array<std::string, kDeedExamples> texts;
   std::array<Example, kDeedExamples> examples;
@@ -255,18 +263,25 @@ std::optional<bool> Questions::can_do(const Field& tool, std::string_view comman
     texts.at(i).append(text.substr(gap + 1)).append("\n").append(text.substr(0, gap));
     examples.at(i) = {texts.at(i), word};
   }
-  const std::string text = "User: " + std::string(command) + "\nTool: " + description_of(tool);
-  const auto* const odds = odds_for(question_with(kAboutDeed, examples, text, R"(["yes","no"])"));
-  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
+  const auto ask = [&](std::string_view description) {
+    const std::string text =
+        "User: " + std::string(command) + "\nTool: " + std::string(description);
+    const auto* const odds = odds_for(question_with(kAboutDeed, examples, text, R"(["yes","no"])"));
+    return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
+  };
+  const std::string whole = description_of(tool);
+  const auto answer = ask(is_likely ? document::sentences_in(whole).front().in(whole) : whole);
+  return answer == false ? ask(whole) : answer;
 }
 
 std::optional<bool> Questions::is_meant(std::string_view target, std::string_view message) {
   constexpr double kPossible = 0.3;
-  const std::string text =
-      "The assistant picked: " + std::string(utf8_prefix(target, kTextBytesMax)) +
-      "\nThe user had said: " + std::string(message);
-  const auto* const odds =
-      odds_for(question_with(kAboutTarget, kTargets, text, R"(["right","wrong"])"));
+  constexpr double kSure = 0.85;
+  const Pick pick{utf8_prefix(target, kTextBytesMax), message};
+  const auto* odds = odds_for(question_about(pick, kAboutTarget, as_picked, {"right", "wrong"}));
+  if (odds != nullptr && odds->front() >= kPossible && odds->front() < kSure) {
+    odds = odds_for(question_about(pick, kAboutThing, as_thing, {"same", "other"}));
+  }
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
 }
 

@@ -45,8 +45,11 @@ class Questions {
   [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message,
                                          bool is_likely);
   /// Asks with the tool after the command, where a model minds the deed more than the subject.
-  [[nodiscard]] std::optional<bool> can_do(const Field& tool, std::string_view command);
+  /// With `is_likely`, a "yes" for the first sentence of its description is enough, and quicker.
+  [[nodiscard]] std::optional<bool> can_do(const Field& tool, std::string_view command,
+                                           bool is_likely);
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
+  /// A "yes" that is not sure must hold when the question is asked in other words.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
 
   /// Returns the body of the question, which has `messages` and the `words` that may answer it.
