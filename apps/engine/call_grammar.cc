@@ -4,11 +4,15 @@
 #include <json-schema-to-grammar.h>
 #include <murmur_hooks.h>
 #include <reasoning-budget.h>
+#include <src/llama-grammar.h>
+#include <src/unicode.h>
 
 #include <algorithm>
 #include <exception>
 #include <functional>
 #include <map>
+#include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -16,6 +20,7 @@
 
 #include "any_order.h"
 #include "api/calls/calls.h"
+#include "api/guards/request_bounds.h"
 #include "hooks.h"
 
 namespace murmur {
@@ -69,6 +74,28 @@ std::string tagged_text(const common_peg_arena& parser, PegId from, std::string_
   return text;
 }
 
+bool has_letter_beyond_ascii(const std::string& text) {
+  return std::ranges::any_of(unicode_cpts_from_utf8(text), [](std::uint32_t it) {
+    return it > 0x7F && unicode_cpt_flags_from_cpt(it).is_letter != 0;
+  });
+}
+
+std::string token_rule(int token) { return "<[" + std::to_string(token) + "]>"; }
+
+/// Puts `token`, which reads `":"`, between the key "name" and the tool's name in a call's JSON.
+void tighten_name(common_peg_arena& parser, PegId call, const std::string& tool, int token) {
+  constexpr int kPartsBeforeName = 4;  // the key, a space, a colon and a space
+  auto& parts = std::get<common_peg_sequence_parser>(parser.get(call)).children;
+  const auto key = std::ranges::find_if(parts, [&](PegId id) {
+    const auto* const literal = part_as<common_peg_literal_parser>(parser, id);
+    return literal != nullptr && literal->literal == R"("name")";
+  });
+  const PegId name = *parts.erase(key, key + kPartsBeforeName);
+  parser.get(name) = common_peg_gbnf_parser{
+      part_as<common_peg_atomic_parser>(parser, name)->child,
+      R"("\"name" )" + token_rule(token) + " " + gbnf_format_literal(tool + '"')};
+}
+
 /// Returns a schema that llama.cpp can take. If it refuses this one, only the names of the
 /// arguments are left, so that one odd tool does not fail the others.
 common_json parameters_for_grammar(const common_chat_tool& tool, std::size_t number,
@@ -92,6 +119,21 @@ common_json parameters_for_grammar(const common_chat_tool& tool, std::size_t num
     }
     return {{"type", "object"}, {"properties", names}};
   }
+}
+
+/// Returns the rules for the arguments of a tool whose text has a grammar. Returns nothing if the
+/// engine would refuse them, so that the model still sees the grammar and writes freely.
+std::optional<std::string> text_rules_of(const common_chat_tool& tool, const std::string& root) {
+  std::optional<std::string> rules = calls::arguments_grammar(tool.description, root);
+  if (!rules) { return std::nullopt; }
+  const std::string whole = *rules + "space ::= \" \"\n";
+  const std::string body = common_json{{"grammar", whole}}.dump();
+  openai::JsonReader request(body, {});
+  openai::check_bounds(request.root());
+  if (request.problem()) { return std::nullopt; }
+  const std::unique_ptr<llama_grammar> trial(
+      llama_grammar_init_impl(nullptr, whole.c_str(), root.c_str(), false, nullptr, 0, nullptr, 0));
+  return trial ? rules : std::nullopt;
 }
 
 /// Holds a node's wishes for the calls in one answer; see api/calls/README.md.
@@ -138,6 +180,7 @@ class CallGrammar {
 
  private:
   common_chat_params with_tools(const Tools& given, bool are_doubted) {
+    std::string text_rules;
     for (std::size_t i = 0; i < given.size(); ++i) {
       common_json schema = parameters_for_grammar(given[i], i, are_doubted);
       // A parser for arguments in tags takes only optional ones in any order.
@@ -148,10 +191,16 @@ class CallGrammar {
         schema.erase("required");
       }
       inputs_.tools[i].parameters = schema.dump();
+      const std::string root = "text-tool-" + std::to_string(i);
+      if (const auto rules = text_rules_of(given[i], root); rules && !manners_.tags_arguments) {
+        text_roots_[given[i].name] = root;
+        text_rules += *rules;
+      }
     }
     common_chat_params params = common_chat_templates_apply(templates_, inputs_);
     if (params.grammar.empty() || params.parser.empty()) { return params; }
     params.grammar = build_grammar([&](const auto& builder) { write(params, builder); });
+    params.grammar += text_rules;
     return params;
   }
 
@@ -159,13 +208,24 @@ class CallGrammar {
     common_peg_arena parser = params.parser;
     AnyOrder any_order(builder);
     if (is_forced_) { forbid_words(parser); }
+    // After `"name": "`, Granite 3 writes ASCII only, and gets the codes of other letters wrong.
+    const bool is_tight = manners_.colon_token >= 0 && has_letter_beyond_ascii(params.prompt.str());
     std::set<std::string> starts;
     std::string tool;
     walk(parser, parser.root(), [&](PegId id) {
       const auto* const rule = part_as<common_peg_rule_parser>(parser, id);
       if (rule != nullptr && rule->trigger) { starts.insert(rule->name); }
-      if (has_tag(parser, id, PegTags::TOOL_NAME)) {
+      if (has_tag(parser, id, PegTags::TOOL) || has_tag(parser, id, PegTags::TOOL_NAME)) {
         tool = tagged_text(parser, id, PegTags::TOOL_NAME);
+      }
+      if (is_tight && has_tag(parser, id, PegTags::TOOL)) {
+        tighten_name(parser, part_as<common_peg_tag_parser>(parser, id)->child, tool,
+                     manners_.colon_token);
+      }
+      if (const auto* const schema = part_as<common_peg_schema_parser>(parser, id);
+          schema != nullptr && text_roots_.contains(tool) &&
+          schema->node->kind() == common_chat_schema::KIND_OBJECT) {
+        parser.get(id) = common_peg_gbnf_parser{schema->child, text_roots_.at(tool)};
       }
       auto* const loop = std::get_if<common_peg_repetition_parser>(&parser.get(id));
       if (loop == nullptr || loop->max_count >= 0) { return true; }
@@ -183,7 +243,7 @@ class CallGrammar {
       // Otherwise a model that wanted words might spell its tag letter by letter.
       if (!params.grammar_lazy && manners_.call_token >= 0) {
         string_replace_all(body, gbnf_format_literal(manners_.call_mark),
-                           "<[" + std::to_string(manners_.call_token) + "]>");
+                           token_rule(manners_.call_token));
       }
       return builder.add_rule(name, body);
     };
@@ -236,6 +296,7 @@ class CallGrammar {
   bool is_forced_;
   bool may_refuse_;
   std::set<std::pair<std::string, std::string>> required_;  ///< the tool, and its argument
+  std::map<std::string, std::string> text_roots_;           ///< the rule for a tool's own grammar
 };
 
 /// Returns a grammar for any text that lacks these marks.
@@ -306,9 +367,15 @@ void learn_call_forms(const common_chat_params& offered, const llama_vocab* voca
     return parser.parse(context).need_more_input();
   };
   manners.lists_calls = goes_on_with("[") && !goes_on_with("@");
-  const llama_tokens tokens =
-      vocab == nullptr ? llama_tokens() : common_tokenize(vocab, mark, false, true);
-  if (tokens.size() == 1) { manners.call_token = tokens[0]; }
+  const auto token_of = [&](const std::string& text) {
+    const llama_tokens tokens =
+        vocab == nullptr ? llama_tokens() : common_tokenize(vocab, text, false, true);
+    return tokens.size() == 1 ? tokens[0] : -1;
+  };
+  manners.call_token = token_of(mark);
+  if (manners.lists_calls && !manners.call_start.empty()) {
+    manners.colon_token = token_of(R"(":")");
+  }
 }
 
 void install_call_hook() { hooks::adjust_logits.set(adjust_logits); }

@@ -20,8 +20,10 @@ struct ChatManners {
   std::string call_end;
   std::string call_mark;  ///< begins the calls of any template; empty: they have no fixed one
   std::int32_t call_token = -1;  ///< that mark, if it is one token
-  bool lists_calls = false;      ///< a list follows the mark, so an empty one is a refusal
-  bool tags_arguments = false;   ///< its arguments are no JSON object
+  /// The token `":"`, if the template only describes a list of calls, as Granite 3's does.
+  std::int32_t colon_token = -1;
+  bool lists_calls = false;     ///< a list follows the mark, so an empty one is a refusal
+  bool tags_arguments = false;  ///< its arguments are no JSON object
 
   bool thinks = false;  ///< at least if it is told to
   bool thinks_unasked = true;

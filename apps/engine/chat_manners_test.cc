@@ -17,6 +17,8 @@
 #include <string>
 #include <vector>
 
+#include "api/calls/calls.h"
+
 namespace murmur {
 namespace {
 
@@ -35,25 +37,27 @@ std::filesystem::path templates_folder() {
 }
 
 /// StarCoder's vocabulary, which is Granite's. It has a tag such as "</think>" in several tokens.
-const llama_vocab* code_vocabulary() {
+const llama_model* code_model() {
   static const llama_model_ptr kModel = [] {
     llama_model_params params = llama_model_default_params();
     params.vocab_only = true;
     const auto path = templates_folder().parent_path() / "ggml-vocab-starcoder.gguf";
     return llama_model_ptr(llama_model_load_from_file(path.string().c_str(), params));
   }();
-  return llama_model_get_vocab(kModel.get());
+  return kModel.get();
 }
+const llama_vocab* code_vocabulary() { return llama_model_get_vocab(code_model()); }
 
 /// One of the templates that llama.cpp ships, as the server uses it.
 class Shipped {
  public:
-  explicit Shipped(const std::string& name, std::string source = "") {
+  explicit Shipped(const std::string& name, std::string source = "",
+                   const llama_model* model = nullptr) {
     std::ifstream file(templates_folder() / (name + ".jinja"));
     if (source.empty()) { source.assign(std::istreambuf_iterator<char>(file), {}); }
     options_.use_jinja = options_.prefill_assistant = true;
     options_.reasoning_format = COMMON_REASONING_FORMAT_DEEPSEEK;
-    options_.tmpls = common_chat_templates_init(nullptr, source, "<s>", "</s>");
+    options_.tmpls = common_chat_templates_init(model, source, "<s>", "</s>");
   }
 
   [[nodiscard]] bool lists(const char* ability) const {
@@ -275,6 +279,69 @@ TEST(CallGrammar, SeveralCallsAreAllowedUnlessTheClientForbidsThem) {
       const auto chat = all_shipped().at(name).chat({kAsks}, offering(kThreeNumbers, more).c_str());
       EXPECT_EQ(grammar_takes(chat, text, true), *more == 0) << name << more;
     }
+  }
+}
+
+TEST(CallGrammar, GraniteWritesNoSpaceBeforeAToolsNameIfItMayHaveToCopyOtherLetters) {
+  const Shipped granite(kGranite, "", code_model());
+  const auto takes = [&](const std::string& message, const std::string& call) {
+    const auto chat = granite.chat({R"({"role":"user","content":")" + message + "\"}"}, kTools);
+    const std::unique_ptr<llama_grammar> grammar(llama_grammar_init_impl(
+        code_vocabulary(), chat.grammar().c_str(), "root", false, nullptr, 0, nullptr, 0));
+    try {
+      for (const std::string& part : {std::string("<|tool_call|>"), call}) {
+        for (const llama_token it : common_tokenize(code_vocabulary(), part, false)) {
+          llama_grammar_accept_impl(*grammar, it);
+        }
+      }
+    } catch (const std::exception&) { return false; }
+    return is_the_call(chat, "<|tool_call|>" + call);
+  };
+  const std::string rest = R"("sky", "arguments": {"town": "Graz"}}])";
+  for (const char* const it : {"Tür?", "客厅?"}) {
+    EXPECT_TRUE(takes(it, R"([{"name":)" + rest)) << it;
+    EXPECT_FALSE(takes(it, R"([{"name": )" + rest)) << it;
+  }
+  EXPECT_TRUE(takes("It’s 3 °C — coat?", R"([{"name": )" + rest));
+}
+
+/// Returns whether a model may give this text to a tool with the grammar.
+bool text_tool_takes(const char* syntax, const std::string& definition, const std::string& text) {
+  common_json fields = common_json::parse(offering(R"({"properties":{"input":{}}})"));
+  fields["tools"][0]["function"]["description"] = calls::with_text_grammar("", syntax, definition);
+  const std::string arguments = common_json{{"input", text}}.dump();
+  const bool takes = grammar_takes(all_shipped().at(kGranite).chat({kAsks}, fields.dump().c_str()),
+                                   granite_call(arguments), true);
+  const auto qwen =
+      all_shipped().at("Qwen-Qwen2.5-7B-Instruct").chat({kAsks}, fields.dump().c_str());
+  const std::string call = R"({"name": "sky", "arguments": )" + arguments + "}";
+  EXPECT_EQ(grammar_takes(qwen, "<tool_call>\n" + call + "\n</tool_call>", true), takes);
+  return takes;
+}
+
+TEST(CallGrammar, AToolsTextFollowsItsOwnGrammar) {
+  const std::string lark = R"(start: "Edit " /(.+)/ LF change_line+ ["Done" "!"~1..2] // a remark
+    change_line: ("+" | "-"
+                 | " ") /(.*)/ LF -> line
+    %import common.LF)";
+  EXPECT_TRUE(text_tool_takes("lark", lark, "Edit Tür\n [a]\n-\tb = \"\\\"\n+\nDone!!"));
+  EXPECT_TRUE(text_tool_takes("lark", lark, "Edit a\n+b\n"));
+  EXPECT_FALSE(text_tool_takes("lark", lark, "Edit a\n[a]\n"));
+  EXPECT_FALSE(text_tool_takes("lark", lark, "Edit a\n+b\nDone"));
+  const std::string regex = R"re(^(?:\d{2,3}?|[^a-z\s]\.)"$)re";
+  EXPECT_TRUE(text_tool_takes("regex", regex, "123\""));
+  EXPECT_TRUE(text_tool_takes("regex", regex, "\\.\""));
+  EXPECT_TRUE(text_tool_takes("lark", "start: text\ntext: /[\\w{}$&:]+/", "ä{}$&:"));
+  for (const char* const it : {"1\"", "a.\"", "\n.\"", "Ax\"", "12"}) {
+    EXPECT_FALSE(text_tool_takes("regex", regex, it)) << it;
+  }
+}
+
+TEST(CallGrammar, AToolsGrammarThatCannotBeEnforcedLeavesItsTextFree) {
+  for (const char* const it :
+       {"start: start \"a\" | \"a\"", "start: missing", "start: \"a\"\n%ignore \" \"",
+        "start: (\"a\"", "start: \"a\"i", "start: /(?!b)a/", "start: /a{3,2}/", ""}) {
+    EXPECT_TRUE(text_tool_takes("lark", it, "b")) << it;
   }
 }
 

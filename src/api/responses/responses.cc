@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/calls/text_grammar.h"
 #include "api/chat/chat_translation.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
@@ -156,10 +157,8 @@ void write_text_tool(JsonWriter& chat, const ResponseTool& tool) {
   std::string description(tool.described["description"].text().value_or(""));
   const Field format = tool.described["format"];
   if (format["definition"].exists()) {
-    description += "\nThe input follows this grammar (";
-    description += format["syntax"].text().value_or("");
-    description += "):\n";
-    description += format["definition"].text().value_or("");
+    description = calls::with_text_grammar(description, format["syntax"].text().value_or(""),
+                                           format["definition"].text().value_or(""));
   }
   chat.begin_object().member("type", "function").key("function").begin_object();
   chat.member("name", tool.function).member("description", description);
