@@ -140,6 +140,7 @@ std::optional<std::string> text_rules_of(const common_chat_tool& tool, const std
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
   bool may_refuse = false;
+  bool begins_with_words = false;
   bool is_prose = false;
   bool is_greedy = false;
 };
@@ -149,6 +150,7 @@ CallWishes take_wishes(std::map<std::string, std::string>& variables) {
   if (!given) { return {}; }
   const common_json json = common_json::parse(given.mapped());
   CallWishes wishes{.may_refuse = json.value("may_refuse", false),
+                    .begins_with_words = json.value("words", false),
                     .is_prose = json.value("prose", false),
                     .is_greedy = json.value("greedy", false)};
   for (const common_json& it : json.value("only", common_json::array())) {
@@ -336,8 +338,14 @@ common_chat_params apply_with_calls(const common_chat_templates* templates,
   if (choice == COMMON_CHAT_TOOL_CHOICE_NONE) {
     // A model that sees its tools would write a call all the same, which would arrive as text.
     if (params.grammar.empty() && !manners.call_mark.empty()) {
-      params.grammar =
-          wishes.is_prose ? without({manners.call_mark, "{"}) : without({manners.call_mark});
+      std::vector<std::string> marks{manners.call_mark};
+      if (wishes.is_prose) { marks.emplace_back("{"); }
+      if (wishes.begins_with_words && !wishes.is_prose) {
+        for (const char* const it : {"{", " {", "\n{"}) {
+          marks.push_back(params.generation_prompt + it);
+        }
+      }
+      params.grammar = without(marks);
     }
     return params;
   }

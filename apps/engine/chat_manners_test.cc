@@ -265,6 +265,9 @@ TEST(CallGrammar, AnEmptyListIsARefusalUnlessTheClientDemandsACall) {
   const char* const prose = R"(,"tool_choice":"none","murmur_calls":{"prose":true})";
   EXPECT_FALSE(grammar_takes(with(prose), R"({"name")", false));
   EXPECT_TRUE(grammar_takes(with(prose), "Es bleibt <so>.", true));
+  const char* const words = R"(,"tool_choice":"none","murmur_calls":{"words":true})";
+  EXPECT_FALSE(grammar_takes(with(words), R"({"name")", false));
+  EXPECT_TRUE(grammar_takes(with(words), "In C:\n{ int a; }", true));
 }
 
 TEST(CallGrammar, SeveralCallsAreAllowedUnlessTheClientForbidsThem) {
@@ -496,6 +499,19 @@ TEST(EveryTemplate, ReadsPlainJsonThatNamesAToolAsACall) {
       EXPECT_EQ(model.reads(model.opening + text), calls) << model.name << ": " << text;
     }
   }
+}
+
+TEST(ChatManners, PlainJsonIsACallAlsoAfterThoughtsThatTheTemplateHasClosed) {
+  std::ifstream file(templates_folder() / "HuggingFaceTB-SmolLM3-3B.jinja");
+  const Shipped model("", "{{ tools | tojson if tools }} Call within <tool_call></tool_call>." +
+                              std::string(std::istreambuf_iterator<char>(file), {}));
+  common_json fields = common_json::parse(kTools);
+  fields["chat_template_kwargs"] = {{"enable_thinking", false}};
+  const common_chat_session chat = model.chat({kAsks}, fields.dump().c_str());
+  ASSERT_EQ(common_chat_session(chat).feed({}).content, "\n");
+  const std::string call = R"({"name": "sky", "arguments": {"town": "Graz"}})";
+  EXPECT_EQ(streamed(chat, call, 3), kSky);
+  EXPECT_EQ(streamed(chat, "Write " + call, 3), "Write " + call);
 }
 
 TEST(EveryTemplate, KeepsACallAndTheTextThatFollowsIt) {

@@ -377,8 +377,9 @@ bool take_calls(std::string_view& text, bool is_partial, const common_peg_arena&
 /// more may come (`is_partial`), holds back a text that may still become calls.
 common_chat_msg with_untagged_calls(common_chat_msg answer, std::size_t given, bool is_partial,
                                     bool may_be_anywhere, const std::vector<std::string>& tools) {
-  const bool may_be_whole =
-      given == 0 && answer.tool_calls.empty() && answer.content.size() <= kTextBytesMax;
+  // A template that closes the thoughts itself may leave a line break.
+  const bool may_be_whole = trimmed(std::string_view(answer.content).substr(0, given)).empty() &&
+                            answer.tool_calls.empty() && answer.content.size() <= kTextBytesMax;
   if (tools.empty() || !(may_be_anywhere || may_be_whole)) { return answer; }
   const common_peg_arena parser = build_calls_parser(tools);
   std::string text = answer.content.substr(0, given);

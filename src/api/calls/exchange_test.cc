@@ -247,6 +247,8 @@ TEST(Decision, ADeclinedCallIsExplainedInProseOfTheUsersLanguage) {
   const Played remark(chat("Show it as JSON"), kHelped, {{.calls = {kUnlock}}, {"{}"}},
                       {{"Show", "remark"}});
   EXPECT_FALSE(remark.sent.at(1).at("murmur_calls").at("prose").as_bool());
+  EXPECT_TRUE(remark.sent.at(1).at("murmur_calls").at("words").as_bool());
+  EXPECT_FALSE(remark.sent.at(0).at("murmur_calls").at("words").as_bool());
 }
 
 TEST(Decision, ACommandMustStandOutsideOfQuotations) {
