@@ -479,5 +479,19 @@ TEST(ToolOrders, AnOwnersToolsStayAsTheyFirstCame) {
   EXPECT_EQ(in_first_order(offering("dcba"), 1, known), offering("dcba"));
 }
 
+TEST(ToolOrders, AnEnumStaysAsItFirstCameAndOtherListsAsTheyAre) {
+  const auto offering = [](const std::string& values, const std::string& others) {
+    return R"({"tools":[{"function":{"parameters":{"properties":{"kind":{"default":)" + others +
+           R"(,"anyOf":[{"items":{"enum":)" + values + "}}]}}}}}]}";
+  };
+  ToolOrders known;
+  const std::string first = offering(R"(["tv",1.50,"gas"])", "[1,2]");
+  EXPECT_EQ(in_first_order(first, 1, known), first);
+  EXPECT_EQ(in_first_order(offering(R"(["gas","tv",1.50])", "[2,1]"), 1, known),
+            offering(R"(["tv",1.50,"gas"])", "[2,1]"));
+  EXPECT_EQ(in_first_order(offering(R"(["gas","tv"])", "[]"), 1, known),
+            offering(R"(["gas","tv"])", "[]"));
+}
+
 }  // namespace
 }  // namespace murmur::calls

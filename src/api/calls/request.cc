@@ -81,6 +81,41 @@ bool is_among(const Field& tool, const std::vector<Field>& wanted) {
   return !name_of(tool).empty() && std::ranges::count(wanted, name_of(tool), name_of) > 0;
 }
 
+/// Gives a list the order in which items with the same keys first came.
+void restore_order(json::array& list, std::string (*key_of)(const json::value&),
+                   std::uint64_t owner, ToolOrders& known) {
+  constexpr std::size_t kKnownMax = 1024;
+  constexpr std::size_t kItemsMax = 256;
+  if (list.size() > kItemsMax) { return; }
+  const auto hash_of = [&](const json::value& item) {
+    TraceHash hash;
+    hash.add(owner);
+    hash.add(key_of(item));
+    return hash.value();
+  };
+  std::vector<std::uint64_t> keys(list.size());
+  std::ranges::transform(list, keys.begin(), hash_of);
+  TraceHash all;
+  for (const std::uint64_t it : std::multiset(keys.begin(), keys.end())) { all.add(it); }
+  if (known.size() == kKnownMax && !known.contains(all.value())) { known.clear(); }
+  const std::vector<std::uint64_t>& first = known.try_emplace(all.value(), keys).first->second;
+  if (first == keys) { return; }
+  std::ranges::stable_sort(
+      list, {}, [&](const json::value& it) { return std::ranges::find(first, hash_of(it)); });
+}
+
+void restore_enums(json::value& part, std::uint64_t owner, ToolOrders& known) {
+  if (json::array* const values = member_list(part, "enum")) {
+    restore_order(
+        *values, [](const json::value& it) { return json::serialize(it); }, owner, known);
+  }
+  if (json::object* const members = part.if_object()) {
+    for (auto& it : *members) { restore_enums(it.value(), owner, known); }
+  } else if (json::array* const items = part.if_array()) {
+    for (json::value& it : *items) { restore_enums(it, owner, known); }
+  }
+}
+
 }  // namespace
 
 std::string to_json(const Call& call, std::size_t index) {
@@ -176,24 +211,14 @@ std::string readable(std::string request) {
 }
 
 std::string in_first_order(std::string request, std::uint64_t owner, ToolOrders& known) {
-  constexpr std::size_t kKnownMax = 64;
-  constexpr std::size_t kToolsMax = 256;
   if (!request.contains(R"("tools")")) { return request; }
   json::value body = openai::parse_exactly(request, kDepthMax).value;
   json::array* const tools = member_list(body, "tools");
-  if (tools == nullptr || tools->size() > kToolsMax) { return request; }
-  std::vector<std::string> names(tools->size());
-  std::ranges::transform(*tools, names.begin(), function_name);
-  TraceHash hash;
-  hash.add(owner);
-  for (const std::string& it : std::multiset(names.begin(), names.end())) { hash.add(it); }
-  if (known.size() == kKnownMax && !known.contains(hash.value())) { known.clear(); }
-  const std::vector<std::string>& first = known.try_emplace(hash.value(), names).first->second;
-  if (first == names) { return request; }
-  std::ranges::stable_sort(*tools, {}, [&](const json::value& it) {
-    return std::ranges::find(first, function_name(it));
-  });
-  return openai::write_exactly(body);
+  if (tools == nullptr) { return request; }
+  const json::array given = *tools;
+  restore_order(*tools, function_name, owner, known);
+  restore_enums(body.at("tools"), owner, known);
+  return *tools == given ? request : openai::write_exactly(body);
 }
 
 std::string with_note(std::string_view request, std::string_view note) {

@@ -53,10 +53,11 @@ struct Call {
 /// explains the fields of the answer's schema.
 [[nodiscard]] std::string readable(std::string request);
 
-/// Keeps lists of tools' names, by a hash of the owner and the sorted names.
-using ToolOrders = std::map<std::uint64_t, std::vector<std::string>>;
-/// Returns the request with its tools in the order in which they first came, so that a client that
-/// shuffles them keeps its cache. Models choose worse among tools that are sorted by name.
+/// Keeps lists as hashes of their owner and items, by a hash of the sorted list.
+using ToolOrders = std::map<std::uint64_t, std::vector<std::uint64_t>>;
+/// Returns the request with its tools, and the values of their enums, in the order in which they
+/// first came. So a client that shuffles them keeps its cache. Models choose worse among tools that
+/// are sorted by name.
 [[nodiscard]] std::string in_first_order(std::string request, std::uint64_t owner,
                                          ToolOrders& known);
 /// Returns the request with a note of the user's at its end, so that all before it stays in the
