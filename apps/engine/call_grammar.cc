@@ -139,6 +139,7 @@ std::optional<std::string> text_rules_of(const common_chat_tool& tool, const std
 /// Holds a node's wishes for the calls in one answer; see api/calls/README.md.
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
+  std::string needed;          ///< an argument that is required of every tool that has it
   bool may_refuse = false;
   bool begins_with_words = false;
   bool is_prose = false;
@@ -149,7 +150,8 @@ CallWishes take_wishes(std::map<std::string, std::string>& variables) {
   const auto given = variables.extract(kCallWishes);
   if (!given) { return {}; }
   const common_json json = common_json::parse(given.mapped());
-  CallWishes wishes{.may_refuse = json.value("may_refuse", false),
+  CallWishes wishes{.needed = json.value("needed", std::string()),
+                    .may_refuse = json.value("may_refuse", false),
                     .begins_with_words = json.value("words", false),
                     .is_prose = json.value("prose", false),
                     .is_greedy = json.value("greedy", false)};
@@ -166,6 +168,7 @@ class CallGrammar {
       : templates_(templates),
         inputs_(std::move(inputs)),
         manners_(manners),
+        needed_(wishes.needed),
         is_forced_(inputs_.tool_choice == COMMON_CHAT_TOOL_CHOICE_REQUIRED),
         may_refuse_(!is_forced_ || wishes.may_refuse) {
     std::erase_if(inputs_.tools, [&](const common_chat_tool& it) {
@@ -185,6 +188,10 @@ class CallGrammar {
     std::string text_rules;
     for (std::size_t i = 0; i < given.size(); ++i) {
       common_json schema = parameters_for_grammar(given[i], i, are_doubted);
+      if (schema.contains("properties") && schema.at("properties").contains(needed_)) {
+        if (!schema.contains("required")) { schema["required"] = common_json::array(); }
+        schema["required"].push_back(needed_);
+      }
       // A parser for arguments in tags takes only optional ones in any order.
       if (manners_.tags_arguments && schema.contains("required")) {
         for (const common_json& it : schema.at("required")) {
@@ -295,6 +302,7 @@ class CallGrammar {
   const common_chat_templates* templates_;
   common_chat_templates_inputs inputs_;
   const ChatManners& manners_;
+  std::string needed_;
   bool is_forced_;
   bool may_refuse_;
   std::set<std::pair<std::string, std::string>> required_;  ///< the tool, and its argument

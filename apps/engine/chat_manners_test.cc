@@ -355,6 +355,18 @@ TEST(CallGrammar, AToolWithAnInvalidSchemaKeepsTheNamesOfItsArguments) {
   EXPECT_TRUE(holds(chat.prompt().str(), R"("type": "float")"));
 }
 
+TEST(CallGrammar, ANodeCanDemandAnOptionalArgument) {
+  const auto takes = [](const std::string& needed, const char* arguments) {
+    const std::string wish = R"(,"murmur_calls":{"needed":")" + needed + "\"}";
+    const std::string tool = offering(R"({"properties":{"a":{},"b":{}}})", wish.c_str());
+    return grammar_takes(all_shipped().at(kGranite).chat({kAsks}, tool.c_str()),
+                         granite_call(arguments), true);
+  };
+  EXPECT_FALSE(takes("b", R"({"a": 1})"));
+  EXPECT_TRUE(takes("b", R"({"a": 1, "b": 2})"));
+  EXPECT_TRUE(takes("c", R"({"a": 1})"));
+}
+
 TEST(CallGrammar, ThePromptShowsAllToolsWhicheverMayBeCalled) {
   common_json fields = common_json::parse(kTools);
   fields["tools"].push_back(common_json::parse(R"({"type":"function","function":{"name":"sea"}})"));

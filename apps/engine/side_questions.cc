@@ -83,7 +83,7 @@ class Answerer {
 
   /// Restores a state, which a recurrent model needs too, since it cannot take tokens back.
   void begin_with(llama_tokens examples) {
-    constexpr std::size_t kStatesMax = 6;  // a node has as many kinds of questions
+    constexpr std::size_t kStatesMax = 7;  // a node has as many kinds of questions
     llama_memory_clear(llama_get_memory(context_.get()), false);
     if (const auto known = states_.find(examples); known != states_.end()) {
       const std::vector<std::uint8_t>& state = known->second;

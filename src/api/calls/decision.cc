@@ -1,16 +1,11 @@
 #include "api/calls/decision.h"
 
-#include <unicode/locid.h>
-#include <unicode/uchar.h>
-#include <unicode/unistr.h>
-
 #include <algorithm>
 #include <set>
 #include <string_view>
 #include <utility>
 
-#include "answers/language/language.h"
-#include "answers/language/words.h"
+#include "api/calls/wording.h"
 #include "base/text.h"
 
 namespace murmur::calls {
@@ -19,11 +14,8 @@ namespace {
 /// A longer message is no single command, and more tools would take minutes to ask about.
 constexpr std::size_t kMessageBytesMax = 500;
 constexpr std::size_t kToolsMax = 64;
-
-std::string folded(std::string_view text) {
-  std::string out;
-  return icu::UnicodeString::fromUTF8(text).foldCase().toUTF8String(out);
-}
+/// A question waits while the model is asked about each tool that reads.
+constexpr std::size_t kReadersMax = 8;
 
 std::string text_in(const Field& message) {
   std::string text(message.child("content").if_text().value_or(""));
@@ -33,52 +25,11 @@ std::string text_in(const Field& message) {
   return text;
 }
 
-bool is_in(const std::string& folded_text, std::string_view part) {
-  return folded_text.find(folded(part)) != std::string::npos;
-}
-
-/// Returns a message with an X in place of what it quotes, unless that is all of it.
-std::string without_quotations(std::string_view message) {
-  const icu::UnicodeString text = icu::UnicodeString::fromUTF8(message);
-  const auto is_letter = [&](std::int32_t at) { return u_isalpha(text[at]) != 0; };
-  icu::UnicodeString kept;
-  std::int32_t begin = -1;  // of the open quotation in `kept`
-  for (std::int32_t at = 0; at < text.length(); ++at) {
-    const bool is_apostrophe =
-        (text[at] == u'\'' || text[at] == u'’') && is_letter(at - 1) && is_letter(at + 1);
-    if (!is_apostrophe && u_hasBinaryProperty(text[at], UCHAR_QUOTATION_MARK) != 0) {
-      if (begin == 1 && at + 1 == text.length()) { return std::string(message); }
-      if (begin >= 0) { kept.replace(begin, kept.length(), u'X'); }
-      begin = begin < 0 ? kept.length() + 1 : -1;
-    }
-    kept += text[at];
-  }
-  std::string out;
-  return kept.toUTF8String(out);
-}
-
-std::string last_sentence_of(const std::string& text) {
-  const std::vector<document::Span> sentences = document::sentences_in(text);
-  return sentences.empty() ? text : std::string(sentences.back().in(text));
-}
-
-/// Returns "one sentence", and names the message's language if two detectors agree on it. A model
-/// otherwise answers in the English of the note.
-std::string one_sentence_like(std::string_view message) {
-  const std::string code = document::language_in(to_valid_utf8(message), true, "en");
-  if (code == "eng" || code != document::language_of(message, code, 0.5)) { return "one sentence"; }
-  icu::UnicodeString name;
-  std::string words = "one ";
-  icu::Locale(code.substr(0, 3).c_str()).getDisplayLanguage(icu::Locale::getEnglish(), name);
-  return name.toUTF8String(words) + " sentence";
-}
-
 /// Holds what a call says about the thing on which it acts.
 struct Target {
   Target(const Call& call, const Field& tool) {
     JsonReader arguments(call.arguments, kCallLimits);
     const Field properties = parameters_of(tool).child("properties");
-    bool takes_a_name = false;
     for (const std::string_view name : properties.keys()) {
       const Field property = properties.child(name);
       const std::string_view text = arguments.root().child(name).if_text().value_or("");
@@ -87,17 +38,20 @@ struct Target {
         texts.emplace_back(text);
         keys.emplace_back(name);
       }
-      takes_a_name = takes_a_name || (property.child("type").if_text() == "string" &&
-                                      !property.child("enum").exists());
+      if (naming_key.empty() && property.child("type").if_text() == "string" &&
+          !property.child("enum").exists()) {
+        naming_key = name;
+      }
     }
     const std::size_t required = parameters_of(tool).child("required").size();
-    is_bare = takes_a_name && arguments.root().keys().size() <= required;
+    is_bare = !naming_key.empty() && arguments.root().keys().size() <= required;
   }
 
   std::vector<std::string> texts;  ///< in the schema's order, which begins with what matters most
   std::vector<std::string> keys;   ///< of these texts
   std::string all;
-  bool is_bare = false;  ///< it could have a name, but has no optional argument at all
+  std::string naming_key;  ///< the first argument that takes any text
+  bool is_bare = false;    ///< it could have a name, but has no optional argument at all
 };
 
 }  // namespace
@@ -160,22 +114,52 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
     }
     intent_ = Intent::Unclear;
   }
-  return Choice();
+  if (intent_ != Intent::Question || !may_look() || readers_.size() > kReadersMax) {
+    return Choice();
+  }
+  return looking(questions).transform([this](const Choice& it) { return look_ = it; });
+}
+
+/// Left alone, a small model often makes up what a tool would tell it, or asks the wrong tool.
+std::optional<Choice> Decision::looking(Questions& questions) const {
+  // The model doubts a tool for a message of several parts, but not for the first of them.
+  const auto fits = [&](const std::string& name, Fit least) {
+    const Field tool = *std::ranges::find(tools_, name, name_of);
+    const std::optional<bool> answer = questions.fits(tool, message_, least);
+    return answer == false ? questions.fits(tool, first_sentence_of(message_), least) : answer;
+  };
+  bool has_source = false;
+  for (const std::string& name : readers_) {
+    if (std::ranges::contains(changers_, name)) { continue; }
+    const std::optional<bool> is_made_for_it = fits(name, Fit::Likely);
+    if (!is_made_for_it) { return std::nullopt; }
+    has_source = has_source || *is_made_for_it;
+  }
+  if (!has_source) { return Choice(); }
+  Choice choice{Choice::Kind::Calls};
+  for (const std::string& name : readers_) {
+    const std::optional<bool> may_fit = fits(name, Fit::Possible);
+    if (!may_fit) { return std::nullopt; }
+    if (*may_fit) { choice.tools.push_back(name); }
+  }
+  return choice;
 }
 
 bool Decision::changes(const Call& call) const {
   return std::ranges::count(changers_, call.name) > 0;
 }
 
-/// Returns whether the model had to make up a required value, such as an id.
+/// Returns whether the model had to make up a required value. A command's must stand in the chat,
+/// as an id does. A question's need only be like something there.
 bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   JsonReader arguments(call.arguments, kCallLimits);
   const Field schema = parameters_of(tool);
   return std::ranges::any_of(schema.child("required").entries(), [&](const Field& required) {
     const std::string_view name = required.if_text().value_or("");
     const Field value = arguments.root().child(name);
-    return (value.is_text() || value.if_number()) &&
-           !is_in(conversation_, value.if_text().value_or(value.json())) &&
+    const std::string_view text = value.if_text().value_or(value.json());
+    return (value.is_text() || value.if_number()) && !is_in(conversation_, text) &&
+           (intent_ != Intent::Question || !may_come_from(conversation_, text, !value.is_text())) &&
            !schema.child("properties").child(name).child("enum").exists();
   });
 }
@@ -207,12 +191,6 @@ std::vector<std::string> Decision::guesses_in(const Call& call) const {
 /// It has no note, so that a model that would call by itself makes its own call.
 Choice Decision::acting() const {
   return {.kind = Choice::Kind::Calls, .tools = changers_, .may_guess = true};
-}
-
-/// A program may apply a call that names nothing to whatever it has, or to all of it.
-Choice Decision::naming() const {
-  return {Choice::Kind::Calls, changers_,
-          "(Name the thing that I mean in the call, if I have named one.)"};
 }
 
 /// Only the model can tell a made-up value from one that the user has given in other words.
@@ -261,22 +239,25 @@ Choice Decision::after_refusal(const Choice& tried) const {
   return tried == acting() && may_look() ? Choice{Choice::Kind::Calls, readers_} : giving_up(tried);
 }
 
+std::optional<bool> Decision::holds(const auto& ask) const {
+  const std::optional<bool> answer = ask(message_);
+  if (answer != false || previous_.empty()) { return answer; }
+  return ask(std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " + message_);
+}
+
 std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, const Field& tool,
                                         Questions& questions) const {
-  const auto holds = [&](const auto& ask) {
-    const std::optional<bool> answer = ask(message_);
-    if (answer != false || previous_.empty()) { return answer; }
-    return ask(std::string(utf8_prefix(previous_, kMessageBytesMax)) + " " +
-               message_);  // "now off"
-  };
   const Target target(call, tool);
-  const bool is_general = parameters_of(tool).child("required").size() == 0;
+  const bool is_harmless = parameters_of(tool).child("required").size() == 0 && !changes(call);
   const bool is_listed = std::ranges::any_of(
       target.texts, [&](const std::string& it) { return is_in(programs_texts_, it); });
+  const bool is_spelt_out = spells_out(message_, description_of(tool), call.arguments);
   const auto fits = holds([&](const std::string& it) {
     if (call.name == tried.doubted) { return std::optional(true); }
-    return intent_ == Intent::Command ? questions.can_do(tool, it, is_listed)
-                                      : questions.fits(tool, it, is_general);
+    if (intent_ != Intent::Command) {
+      return questions.fits(tool, it, is_harmless ? Fit::Conceivable : Fit::Possible);
+    }
+    return is_spelt_out ? std::optional(true) : questions.can_do(tool, it, is_listed);
   });
   if (!fits) { return std::nullopt; }
   if (!*fits && tried != acting()) { return giving_up(tried); }
@@ -286,15 +267,34 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
     std::erase(others.tools, call.name);
     // A model also doubts a right tool, if its few words do not cover a thing of the program's.
     if (is_listed) {
-      const auto may_fit = questions.fits(tool, message_, true);
+      const auto may_fit = questions.fits(tool, message_, Fit::Conceivable);
       if (!may_fit) { return std::nullopt; }
       if (*may_fit) { others.doubted = call.name; }
     }
     return others.tools.empty() ? giving_up(others) : others;
   }
   if (intent_ != Intent::Command || !changes(call)) { return tried; }
-  if (target.texts.empty()) { return target.is_bare ? naming() : tried; }
-  if (is_in(folded(message_), target.texts.front())) { return tried; }
+  if (!target.texts.empty()) { return checked_thing(tried, call, tool, questions); }
+  if (!target.is_bare || is_spelt_out || tried.may_be_bare) { return tried; }
+  // A program may apply a call that names nothing to whatever it has, or to all of it.
+  if (!tried.needed.empty()) { return only_words(); }
+  return Choice{.kind = Choice::Kind::Calls,
+                .tools = changers_,
+                .note = "(Name the thing that I mean in the call.)",
+                .needed = target.naming_key};
+}
+
+std::optional<Choice> Decision::checked_thing(const Choice& tried, const Call& call,
+                                              const Field& tool, Questions& questions) const {
+  const Target target(call, tool);
+  const std::string& name = target.texts.front();
+  if (is_in(folded(message_), name)) {
+    if (tried.needed.empty() || is_in(programs_texts_, name)) { return tried; }
+    const std::optional<bool> is_no_name = questions.is_word_of(tool, name);
+    if (!is_no_name) { return std::nullopt; }
+    const Choice bare{.kind = Choice::Kind::Calls, .tools = {call.name}, .may_be_bare = true};
+    return *is_no_name ? bare : tried;
+  }
   const auto is_meant =
       holds([&](const std::string& it) { return questions.is_meant(target.all, it); });
   if (!is_meant) { return std::nullopt; }
@@ -307,13 +307,18 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
   for (const Call& call : calls) {
     const auto tool = std::ranges::find(tools_, call.name, name_of);
     if (tool == tools_.end()) { continue; }
+    if (tried.kind == Choice::Kind::Calls && tried == look_) {
+      if (lacks_a_fact(call, *tool)) { return Choice(); }  // it may rather ask the user
+      continue;
+    }
     const bool may_read = std::ranges::count(readers_, call.name) > 0;
     const bool acts = changes(call) && (intent_ != Intent::Question || !may_read);
     if (acts && intent_ == Intent::Question && may_look()) {
       return Choice{Choice::Kind::Calls, readers_};
     }
     if (acts && intent_ != Intent::Command) { return only_words(); }
-    const bool is_forced = tried.kind == Choice::Kind::Calls && tried != naming();
+    const bool is_forced =
+        tried.kind == Choice::Kind::Calls && tried.needed.empty() && !tried.may_be_bare;
     if (acts && is_forced && may_look() && lacks_a_fact(call, *tool)) { return Choice(); }
     // A call that only reads is checked if it is the first and does not prepare a command.
     const bool prepares = intent_ == Intent::Command && tried.kind == Choice::Kind::Own;

@@ -22,6 +22,8 @@ struct Choice {
   std::vector<std::string> tools = {};  ///< for Calls
   std::string note = {};                ///< for the model, after the last message
   std::string doubted = {};             ///< the tool to return to, if none of the others is better
+  std::string needed = {};              ///< for Calls: an optional argument that must be written
+  bool may_be_bare = false;             ///< for Calls: the message is known to name no thing
   bool may_guess = false;               ///< for Calls: nothing has warned it of made-up arguments
   bool is_prose = false;                ///< for Words: the model may not write its call as JSON
 
@@ -51,12 +53,16 @@ class Decision {
   [[nodiscard]] std::vector<std::string> guesses_in(const Call& call) const;
   [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
   [[nodiscard]] Choice acting() const;
-  [[nodiscard]] Choice naming() const;
+  [[nodiscard]] std::optional<Choice> looking(Questions& questions) const;
   [[nodiscard]] Choice without_guesses(const Choice& tried, const std::vector<Call>& calls) const;
   [[nodiscard]] Choice giving_up(const Choice& tried) const;
   [[nodiscard]] Choice only_words() const;
   [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,
                                               const Field& tool, Questions& questions) const;
+  [[nodiscard]] std::optional<Choice> checked_thing(const Choice& tried, const Call& call,
+                                                    const Field& tool, Questions& questions) const;
+  /// Returns whether `ask` holds for the message, or for it and the one before, as in "now off".
+  [[nodiscard]] std::optional<bool> holds(const auto& ask) const;
 
   std::vector<Field> tools_;
   std::string previous_;           // the user's message before the last
@@ -68,6 +74,7 @@ class Decision {
   Intent intent_ = Intent::Unclear;
   std::vector<std::string> readers_;  // a tool of unclear effect is in both lists
   std::vector<std::string> changers_;
+  Choice look_;  // the first choice for a question
 };
 
 }  // namespace murmur::calls

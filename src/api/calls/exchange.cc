@@ -74,7 +74,7 @@ std::string Exchange::wishes(const std::vector<std::string>& only) const {
   out.begin_object().key("only").begin_array();
   for (const std::string& it : only) { out.value(it); }
   out.end_array().member("may_refuse", demanded_.empty()).member("prose", choice_.is_prose);
-  out.member("words", choice_.kind == Choice::Kind::Words);
+  out.member("words", choice_.kind == Choice::Kind::Words).member("needed", choice_.needed);
   return out.member("greedy", means_.has_default_temperature).end_object().take();
 }
 

@@ -69,7 +69,7 @@ struct Played {
   }
 
   /// An opinion is the word for the questions that begin with its key, or "hardly" for a weak no,
-  /// or "maybe" for a weak yes.
+  /// "maybe" for a weak yes, or "mostly" for a tool that may only read.
   static std::string opinion(const json::value& question,
                              const std::map<std::string, std::string>& opinions) {
     json::string text = question.at("messages").as_array().back().at("content").as_string();
@@ -77,6 +77,7 @@ struct Played {
     for (const auto& [start, word] : opinions) {
       if (text.starts_with(start) && word == "hardly") { return R"({"odds":[0.05,0.95]})"; }
       if (text.starts_with(start) && word == "maybe") { return R"({"odds":[0.7,0.3]})"; }
+      if (text.starts_with(start) && word == "mostly") { return R"({"odds":[0.85,0.15,0]})"; }
     }
     json::array odds;
     for (const json::value& word : question.at("words").as_array()) {
@@ -230,7 +231,8 @@ TEST(Decision, NothingChangesUnlessTheUserAsksForIt) {
     EXPECT_EQ(played.choice_of(1) + played.got, "none[]Fine.");
   }
   const Played asked(chat("Is the front door open?"), kHelped,
-                     {{.calls = {kUnlock}}, {.calls = {kLook}}}, {{"Is", "question"}});
+                     {{.calls = {kUnlock}}, {.calls = {kLook}}},
+                     {{"Is", "question"}, {"Tool: ", "hardly"}});
   EXPECT_EQ(asked.choice_of(1) + asked.got, R"(required["look"]look{})");
 }
 
@@ -255,7 +257,7 @@ TEST(Decision, ACommandMustStandOutsideOfQuotations) {
   const auto acts = [](const std::string& message, const std::string& unquoted) {
     const Played played(chat(message), kHelped, {{.calls = {kUnlock}}, {"Fine."}},
                         {{message, "request"}, {unquoted, "question"}});
-    return played.choice_of(0).starts_with("required");
+    return played.choice_of(0) == R"(required["unlock"])";
   };
   EXPECT_FALSE(acts("Traduce: «Abre la puerta».", "Traduce: «X»."));
   EXPECT_FALSE(acts("Übersetze „Tür auf“ und „Licht an“", "Übersetze „X“ und „X“"));
@@ -307,9 +309,9 @@ TEST(Decision, ADoubtedToolIsTakenForAListedThingIfNoOtherIsBetter) {
 
 TEST(Decision, AToolsFirstSentenceMayClearACallOnAListedThing) {
   const auto got = [](const std::string& listed, const char* brief, const char* whole) {
-    const std::string asked = "User: Open the front door\nTool: unlock: Opens.";
+    const std::string asked = "User: Open the front door\nTool: unlock: Unbolts.";
     std::string request = chat("Open the front door", "", turn_with(kLook, listed));
-    request.insert(request.find(R"("name":"unlock")"), R"("description":"Opens. For doors.",)");
+    request.insert(request.find(R"("name":"unlock")"), R"("description":"Unbolts. For doors.",)");
     return Played(request, kHelped, {{.calls = {kUnlock}}, {}, {"No."}},
                   {{"Open", "request"},
                    {"User: ", ""},
@@ -334,21 +336,94 @@ TEST(Decision, AQuestionGetsNoCallOfAToolThatIsSurelyUnfit) {
   EXPECT_EQ(got("no"), "Perhaps.");
 }
 
-TEST(Decision, ACallThatNamesNothingIsWrittenOnceMore) {
-  const std::string request = R"({"messages":[{"role":"user","content":"Pause the film"}],"tools":[
-      {"function":{"name":"pause","parameters":{"properties":{"player":{"type":"string"}}}}}]})";
-  const auto played = [&](const std::string& arguments) {
-    return Played(
-        request, kHelped,
-        {{.calls = {{"c", "pause", "{}"}}}, {.calls = {{"c", "pause", arguments}}}, {"No."}},
-        {{"Pause", "request"}, {"pause: ", "changes"}, {"The assistant picked", "wrong"}});
+TEST(Decision, AQuestionBeginsWithALookIfAHarmlessToolIsMadeForIt) {
+  const auto choice = [](const std::string& message, std::map<std::string, std::string> opinions,
+                         const std::string& later = "") {
+    opinions.insert({{"Is", "question"}, {"It", "remark"}, {"Tool: ", ""}});
+    return Played(chat(message, "", later), kHelped, {{"Yes."}}, opinions).choice_of(0);
   };
-  EXPECT_EQ(played(R"({"player":"film"})").got, R"(pause{"player":"film"})");
-  EXPECT_EQ(played(R"({"player":"radio"})").got, "No.");
-  EXPECT_EQ(played("{}").got, "pause{}");
-  const Played timed(request, kHelped, {{.calls = {{"c", "pause", R"({"minutes":8})"}}}},
+  const std::string look = "Tool: look: \nUser: ";
+  EXPECT_EQ(choice("Is it shut?", {{look, "maybe"}}), R"(required["look"])");
+  EXPECT_EQ(choice("Is it shut? Or not?",
+                   {{look + "Is it shut?$", "yes"}, {look + "Is it shut? Or", "no"}}),
+            R"(required["look"])");
+  EXPECT_EQ(choice("Is it shut?", {{look, "hardly"}}), "auto[]");
+  EXPECT_EQ(choice("It is shut.", {{look, "yes"}}), "auto[]");
+  EXPECT_EQ(choice("Is it shut?", {{look, "yes"}}, turn_with(kLook, "Shut.")), "auto[]");
+}
+
+TEST(Decision, AToolOfUnclearEffectIsNeverForcedOnAQuestion) {
+  const auto played = [](const char* brief, const char* fit) {
+    std::string request = chat("Is it shut?");
+    request.insert(request.find(R"("name":"look")"), R"("description":"Tells. Use it first.",)");
+    return Played(request, kHelped, {{.calls = {kLook}}, {"Perhaps."}},
+                  {{"Is", "question"},
+                   {"look: ", ""},
+                   {"look: Tells. Use", "mostly"},
+                   {"look: Tells.$", brief},
+                   {"Tool: ", fit}});
+  };
+  EXPECT_EQ(played("reads", "yes").choice_of(0), R"(required["look"])");
+  EXPECT_EQ(played("mostly", "yes").choice_of(0), "auto[]");
+  EXPECT_EQ(played("mostly", "hardly").got, "Perhaps.");
+}
+
+TEST(Decision, AModelThatHasToMakeUpWhatItLooksUpMayAskForIt) {
+  const auto got = [](const std::string& message, const std::string& arguments) {
+    return Played(R"({"messages":[{"role":"user","content":")" + message + R"("}],"tools":[
+        {"function":{"name":"look","parameters":{"required":["city","days"]}}}]})",
+                  kHelped, {{.calls = {{"c", "look", arguments}}}, {"Where?"}},
+                  {{"Rain", "question"}})
+        .got;
+  };
+  const std::string arguments = R"({"city":"Rome, Italy","days":14})";
+  EXPECT_EQ(got("Rain in Rome for 2 weeks?", arguments), "look" + arguments);
+  EXPECT_EQ(got("Rain for 2 weeks?", arguments), "Where?");
+  EXPECT_EQ(got("Rain in Rome?", arguments), "Where?");
+}
+
+std::string with_player(const std::string& message) {
+  return R"({"messages":[{"role":"system","content":"Players: Radio"},{"role":"user","content":")" +
+         message + R"("}],"tools":[{"function":{"name":"pause","description":"Pauses a player",
+         "parameters":{"properties":{"name":{"type":"string"}}}}}]})";
+}
+
+TEST(Decision, ACallThatNamesNothingMustNameAThing) {
+  const auto played = [](const std::string& message, const std::string& name) {
+    const Attempt bare{.calls = {{"c", "pause", "{}"}}};
+    const Attempt named{.calls = {{"c", "pause", R"({"name":")" + name + "\"}"}}};
+    return Played(with_player(message), kHelped,
+                  {bare, name.empty() ? bare : named, name == "Spieler" ? bare : Attempt{"No."}},
+                  {{"P", "request"},
+                   {"pause: ", "changes"},
+                   {"The assistant picked", "wrong"},
+                   {"Text: Pauses a player\nWord: film", "no"},
+                   {"Text: Pauses a player\nWord: Spieler", "yes"}});
+  };
+  EXPECT_EQ(played("Pause the film", "film").sent.at(1).at("murmur_calls").at("needed"), "name");
+  EXPECT_EQ(played("Pause the film", "film").got, R"(pause{"name":"film"})");
+  EXPECT_EQ(played("Pause the film", "Radio").got, "No.");
+  EXPECT_EQ(played("Pause the film", "").got, "No.");
+  EXPECT_EQ(played("Pausiere den Spieler", "Spieler").got, "pause{}");
+  EXPECT_EQ(played("Pause the player", "Radio").sent.size(), 1U);
+  const Played timed(with_player("Pause the film"), kHelped,
+                     {{.calls = {{"c", "pause", R"({"minutes":8})"}}}},
                      {{"Pause", "request"}, {"pause: ", "changes"}});
   EXPECT_EQ(timed.got, R"(pause{"minutes":8})");
+}
+
+TEST(Decision, ACommandInTheWordsOfItsToolNeedsNoQuestionAboutThat) {
+  const auto acts = [](const std::string& message) {
+    return Played(
+               with_player(message), kHelped,
+               {{.calls = {{"c", "pause", R"({"name":"Radio"})"}}}, {"No."}},
+               {{message, "request"}, {"pause: ", "changes"}, {"User: ", "no"}, {"Tool: ", "no"}})
+               .got != "No.";
+  };
+  EXPECT_TRUE(acts("Pause the radio."));
+  EXPECT_FALSE(acts("Clean the radio."));
+  EXPECT_FALSE(acts("Pause the radio tomorrow."));
+  EXPECT_FALSE(acts("The radio!"));
 }
 
 TEST(Decision, AModelMayThinkAgainAboutAnOptionalTextThatHasNoSource) {

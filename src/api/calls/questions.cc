@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "answers/language/words.h"
+#include "api/calls/wording.h"
 #include "base/hash.h"
 #include "base/text.h"
 
@@ -136,6 +136,18 @@ constexpr auto kPicks = std::to_array<Pick>({
     {"Mobiltelefon, Werkstatt", "Lad das Handy auf.", true},
 });
 
+constexpr std::string_view kAboutWord =
+    "Is the word in the text, or is it an exact translation of a word in the text? Reply with yes "
+    "or no.";
+constexpr auto kWords = std::to_array<Example>({
+    {"Text: Prints a file\nWord: Datei", "yes"},
+    {"Text: Restarts a machine\nWord: scanner", "no"},
+    {"Text: Cancels an order\nWord: pedido", "yes"},
+    {"Text: Closes an account\nWord: Sparbuch", "no"},
+    {"Text: Books a vehicle\nWord: camión", "no"},
+    {"Text: Sets the size of a window\nWord: taille", "yes"},
+});
+
 std::string as_picked(const Pick& it) {
   return "The assistant picked: " + std::string(it.target) +
          "\nThe user had said: " + std::string(it.message);
@@ -167,10 +179,9 @@ std::string question_with(std::string_view instruction, std::span<const Example>
 
 constexpr std::size_t kTextBytesMax = 200;
 
-std::string description_of(const Field& tool) {
-  const auto text = tool.child("function").child("description").if_text();
+std::string shown(const Field& tool) {
   return std::string(name_of(tool)) + ": " +
-         std::string(utf8_prefix(text.value_or(""), kTextBytesMax));
+         std::string(utf8_prefix(description_of(tool), kTextBytesMax));
 }
 
 /// Returns a question about a pick. `words` has the answers for a right one and for a wrong one.
@@ -228,29 +239,37 @@ std::optional<Intent> Questions::intent_of(std::string_view message) {
 std::optional<Effect> Questions::effect_of(const Field& tool) {
   constexpr double kSure = 0.8;
   constexpr double kVerySure = 0.95;
+  constexpr double kHardly = 0.02;
   constexpr std::size_t kKnownMax = 4096;
-  const std::string text = description_of(tool);
+  const std::string text = shown(tool);
   TraceHash hash;
   hash.add(owner_);
   hash.add(text);
   if (const auto known = known_.find(hash.value()); known != known_.end()) { return known->second; }
   const auto* const odds = odds_for(question_with(kAboutTool, kTools, text, kEffects));
   if (odds == nullptr) { return std::nullopt; }
-  if (known_.size() == kKnownMax) { known_.clear(); }
   const auto [reads, changes, runs] = std::tie((*odds)[0], (*odds)[1], (*odds)[2]);
   // To take a tool for harmless is the worse mistake.
   Effect effect = reads >= kVerySure ? Effect::Reads : Effect::Unclear;
   if (changes >= kSure) { effect = Effect::Changes; }
   if (runs >= kSure) { effect = Effect::Any; }
+  if (effect == Effect::Unclear && reads >= kSure) {  // advice on its use may speak of changes
+    const auto* const brief =
+        odds_for(question_with(kAboutTool, kTools, first_sentence_of(text), kEffects));
+    if (brief == nullptr) { return std::nullopt; }
+    if ((*brief)[0] >= kSure && (*brief)[1] < kHardly) { effect = Effect::Reads; }
+  }
+  if (known_.size() == kKnownMax) { known_.clear(); }
   return known_[hash.value()] = effect;
 }
 
-std::optional<bool> Questions::fits(const Field& tool, std::string_view message, bool is_likely) {
+std::optional<bool> Questions::fits(const Field& tool, std::string_view message, Fit least) {
   // Models doubt the right tool far more than they trust another.
-  const double least = is_likely ? 0.005 : 0.15;
-  const std::string text = "Tool: " + description_of(tool) + "\nUser: " + std::string(message);
+  constexpr std::array kLeast{0.005, 0.15, 0.5};
+  const std::string text = "Tool: " + shown(tool) + "\nUser: " + std::string(message);
   const auto* const odds = odds_for(question_with(kAboutFit, kFits, text, R"(["yes","no"])"));
-  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= least);
+  if (odds == nullptr) { return std::nullopt; }
+  return odds->front() >= kLeast.at(std::to_underlying(least));
 }
 
 std::optional<bool> Questions::can_do(const Field& tool, std::string_view command, bool is_likely) {
@@ -269,8 +288,8 @@ std::optional<bool> Questions::can_do(const Field& tool, std::string_view comman
     const auto* const odds = odds_for(question_with(kAboutDeed, examples, text, R"(["yes","no"])"));
     return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
   };
-  const std::string whole = description_of(tool);
-  const auto answer = ask(is_likely ? document::sentences_in(whole).front().in(whole) : whole);
+  const std::string whole = shown(tool);
+  const auto answer = ask(is_likely ? first_sentence_of(whole) : whole);
   return answer == false ? ask(whole) : answer;
 }
 
@@ -283,6 +302,13 @@ std::optional<bool> Questions::is_meant(std::string_view target, std::string_vie
     odds = odds_for(question_about(pick, kAboutThing, as_thing, {"same", "other"}));
   }
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
+}
+
+std::optional<bool> Questions::is_word_of(const Field& tool, std::string_view word) {
+  const std::string_view text = first_sentence_of(utf8_prefix(description_of(tool), kTextBytesMax));
+  const std::string question = "Text: " + std::string(text) + "\nWord: " + std::string(word);
+  const auto* const odds = odds_for(question_with(kAboutWord, kWords, question, R"(["yes","no"])"));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() > odds->back());
 }
 
 }  // namespace murmur::calls

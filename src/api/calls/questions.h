@@ -28,6 +28,12 @@ enum class Effect : std::uint8_t {
   Unclear,
   Any,  ///< it runs commands or code
 };
+/// How well a tool suits a message, at least.
+enum class Fit : std::uint8_t {
+  Conceivable,  ///< anything but a sure "no"
+  Possible,
+  Likely,
+};
 
 /// Keeps one model's verdicts on tools, by a hash of the owner and the question.
 using KnownTools = std::map<std::uint64_t, Effect>;
@@ -41,9 +47,8 @@ class Questions {
 
   [[nodiscard]] std::optional<Intent> intent_of(std::string_view message);
   [[nodiscard]] std::optional<Effect> effect_of(const Field& tool);
-  /// Returns whether the tool is made for the message. With `is_likely`, only a sure "no" counts.
-  [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message,
-                                         bool is_likely);
+  /// Returns whether the tool is made for the message.
+  [[nodiscard]] std::optional<bool> fits(const Field& tool, std::string_view message, Fit least);
   /// Asks with the tool after the command, where a model minds the deed more than the subject.
   /// With `is_likely`, a "yes" for the first sentence of its description is enough, and quicker.
   [[nodiscard]] std::optional<bool> can_do(const Field& tool, std::string_view command,
@@ -51,6 +56,9 @@ class Questions {
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
   /// A "yes" that is not sure must hold when the question is asked in other words.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
+  /// Returns whether the tool's description has this word, in any language, as a timer's has
+  /// "temporizador". Such a word names no particular thing.
+  [[nodiscard]] std::optional<bool> is_word_of(const Field& tool, std::string_view word);
 
   /// Returns the body of the question, which has `messages` and the `words` that may answer it.
   [[nodiscard]] const std::string& open() const { return open_; }

@@ -137,6 +137,10 @@ std::string_view name_of(const Field& tool) {
   return tool.child("function").child("name").if_text().value_or("");
 }
 
+std::string_view description_of(const Field& tool) {
+  return tool.child("function").child("description").if_text().value_or("");
+}
+
 Field parameters_of(const Field& tool) { return tool.child("function").child("parameters"); }
 
 bool offers_tools(const Field& request) {

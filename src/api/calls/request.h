@@ -33,6 +33,7 @@ struct Call {
                                      const MemberEdit& delta, MemberEdit of_choice = {});
 
 [[nodiscard]] std::string_view name_of(const Field& tool);
+[[nodiscard]] std::string_view description_of(const Field& tool);
 [[nodiscard]] Field parameters_of(const Field& tool);
 /// Returns whether the model decides about calls, so that it must see the tools.
 [[nodiscard]] bool offers_tools(const Field& request);
