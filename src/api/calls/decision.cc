@@ -81,6 +81,7 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   }
   readers_.clear();
   changers_.clear();
+  harmless_.clear();
   bool has_shell = false;
   for (const Field& tool : tools_) {
     const std::optional<Effect> effect = questions.effect_of(tool);
@@ -88,7 +89,7 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
     has_shell = effect == Effect::Any;
     if (has_shell) { break; }
     if (effect != Effect::Changes) { readers_.emplace_back(name_of(tool)); }
-    if (effect != Effect::Reads) { changers_.emplace_back(name_of(tool)); }
+    (effect == Effect::Reads ? harmless_ : changers_).emplace_back(name_of(tool));
   }
   if (has_shell && !earlier_.empty()) { return Choice(); }
   std::optional<Intent> intent = questions.intent_of(message_);
@@ -114,35 +115,26 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
     }
     intent_ = Intent::Unclear;
   }
-  if (intent_ != Intent::Question || !may_look() || readers_.size() > kReadersMax) {
-    return Choice();
-  }
-  return looking(questions).transform([this](const Choice& it) { return look_ = it; });
+  if (intent_ != Intent::Question || !may_look()) { return Choice(); }
+  // Left alone, a small model often makes up what a tool would tell it, or asks the wrong tool.
+  const std::optional<Names> sources = fitting(harmless_, Fit::Likely, questions);
+  if (!sources) { return std::nullopt; }
+  if (sources->empty()) { return Choice(); }
+  return fitting(readers_, Fit::Possible, questions).transform([this](const Names& tools) {
+    return look_ = {Choice::Kind::Calls, tools};
+  });
 }
 
-/// Left alone, a small model often makes up what a tool would tell it, or asks the wrong tool.
-std::optional<Choice> Decision::looking(Questions& questions) const {
-  // The model doubts a tool for a message of several parts, but not for the first of them.
-  const auto fits = [&](const std::string& name, Fit least) {
+std::optional<Decision::Names> Decision::fitting(const Names& tools, Fit least,
+                                                 Questions& questions) const {
+  Names names;
+  for (const std::string& name : readers_.size() <= kReadersMax ? tools : Names()) {
     const Field tool = *std::ranges::find(tools_, name, name_of);
-    const std::optional<bool> answer = questions.fits(tool, message_, least);
-    return answer == false ? questions.fits(tool, first_sentence_of(message_), least) : answer;
-  };
-  bool has_source = false;
-  for (const std::string& name : readers_) {
-    if (std::ranges::contains(changers_, name)) { continue; }
-    const std::optional<bool> is_made_for_it = fits(name, Fit::Likely);
-    if (!is_made_for_it) { return std::nullopt; }
-    has_source = has_source || *is_made_for_it;
+    const std::optional<bool> fits = questions.fits(tool, message_, least);
+    if (!fits) { return std::nullopt; }
+    if (*fits) { names.push_back(name); }
   }
-  if (!has_source) { return Choice(); }
-  Choice choice{Choice::Kind::Calls};
-  for (const std::string& name : readers_) {
-    const std::optional<bool> may_fit = fits(name, Fit::Possible);
-    if (!may_fit) { return std::nullopt; }
-    if (*may_fit) { choice.tools.push_back(name); }
-  }
-  return choice;
+  return names;
 }
 
 bool Decision::changes(const Call& call) const {
@@ -246,20 +238,28 @@ std::optional<bool> Decision::holds(const auto& ask) const {
 }
 
 std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, const Field& tool,
-                                        Questions& questions) const {
+                                        bool has_siblings, Questions& questions) const {
   const Target target(call, tool);
-  const bool is_harmless = parameters_of(tool).child("required").size() == 0 && !changes(call);
+  // The model doubts the right tool for a message of several parts, and one that takes no subject.
+  const bool is_likely =
+      !changes(call) && (has_siblings || parameters_of(tool).child("required").size() == 0);
   const bool is_listed = std::ranges::any_of(
       target.texts, [&](const std::string& it) { return is_in(programs_texts_, it); });
   const bool is_spelt_out = spells_out(message_, description_of(tool), call.arguments);
   const auto fits = holds([&](const std::string& it) {
     if (call.name == tried.doubted) { return std::optional(true); }
     if (intent_ != Intent::Command) {
-      return questions.fits(tool, it, is_harmless ? Fit::Conceivable : Fit::Possible);
+      return questions.fits(tool, it, is_likely ? Fit::Conceivable : Fit::Possible);
     }
     return is_spelt_out ? std::optional(true) : questions.can_do(tool, it, is_listed);
   });
   if (!fits) { return std::nullopt; }
+  if (!*fits && intent_ == Intent::Question && tried.kind == Choice::Kind::Own && may_look()) {
+    std::optional<Names> others = fitting(harmless_, Fit::Conceivable, questions);
+    if (!others) { return std::nullopt; }
+    std::erase(*others, call.name);
+    return others->empty() ? only_words() : Choice{Choice::Kind::Calls, *others};
+  }
   if (!*fits && tried != acting()) { return giving_up(tried); }
   if (!*fits) {
     Choice others = acting();
@@ -278,23 +278,23 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
   if (!target.is_bare || is_spelt_out || tried.may_be_bare) { return tried; }
   // A program may apply a call that names nothing to whatever it has, or to all of it.
   if (!tried.needed.empty()) { return only_words(); }
-  return Choice{.kind = Choice::Kind::Calls,
-                .tools = changers_,
-                .note = "(Name the thing that I mean in the call.)",
-                .needed = target.naming_key};
+  return Choice{.kind = Choice::Kind::Calls, .tools = changers_, .needed = target.naming_key};
 }
 
 std::optional<Choice> Decision::checked_thing(const Choice& tried, const Call& call,
                                               const Field& tool, Questions& questions) const {
   const Target target(call, tool);
   const std::string& name = target.texts.front();
-  if (is_in(folded(message_), name)) {
-    if (tried.needed.empty() || is_in(programs_texts_, name)) { return tried; }
-    const std::optional<bool> is_no_name = questions.is_word_of(tool, name);
-    if (!is_no_name) { return std::nullopt; }
-    const Choice bare{.kind = Choice::Kind::Calls, .tools = {call.name}, .may_be_bare = true};
-    return *is_no_name ? bare : tried;
+  const bool is_said = is_in(folded(message_), name);
+  // The model would have named nothing. That was right, unless the user speaks of another thing.
+  if (!tried.needed.empty() && is_said != is_in(programs_texts_, name)) {
+    const std::optional<bool> names_nothing =
+        is_said ? questions.is_word_of(tool, name) : questions.may_be_meant(name, message_);
+    if (!names_nothing) { return std::nullopt; }
+    if (!*names_nothing) { return is_said ? tried : only_words(); }
+    return Choice{.kind = Choice::Kind::Calls, .tools = {call.name}, .may_be_bare = true};
   }
+  if (is_said) { return tried; }
   const auto is_meant =
       holds([&](const std::string& it) { return questions.is_meant(target.all, it); });
   if (!is_meant) { return std::nullopt; }
@@ -323,7 +323,7 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
     // A call that only reads is checked if it is the first and does not prepare a command.
     const bool prepares = intent_ == Intent::Command && tried.kind == Choice::Kind::Own;
     if (!acts && (prepares || !earlier_.empty() || &call != calls.data())) { continue; }
-    std::optional<Choice> next = checked(tried, call, *tool, questions);
+    std::optional<Choice> next = checked(tried, call, *tool, calls.size() > 1, questions);
     if (next != tried) { return next; }
   }
   return without_guesses(tried, calls);

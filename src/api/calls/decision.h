@@ -48,17 +48,21 @@ class Decision {
   [[nodiscard]] bool reviews() const { return intent_ != Intent::Unclear; }
 
  private:
+  using Names = std::vector<std::string>;
+
   [[nodiscard]] bool changes(const Call& call) const;
   [[nodiscard]] bool lacks_a_fact(const Call& call, const Field& tool) const;
   [[nodiscard]] std::vector<std::string> guesses_in(const Call& call) const;
   [[nodiscard]] bool may_look() const { return !readers_.empty() && earlier_.empty(); }
   [[nodiscard]] Choice acting() const;
-  [[nodiscard]] std::optional<Choice> looking(Questions& questions) const;
+  [[nodiscard]] std::optional<Names> fitting(const Names& tools, Fit least,
+                                             Questions& questions) const;
   [[nodiscard]] Choice without_guesses(const Choice& tried, const std::vector<Call>& calls) const;
   [[nodiscard]] Choice giving_up(const Choice& tried) const;
   [[nodiscard]] Choice only_words() const;
   [[nodiscard]] std::optional<Choice> checked(const Choice& tried, const Call& call,
-                                              const Field& tool, Questions& questions) const;
+                                              const Field& tool, bool has_siblings,
+                                              Questions& questions) const;
   [[nodiscard]] std::optional<Choice> checked_thing(const Choice& tried, const Call& call,
                                                     const Field& tool, Questions& questions) const;
   /// Returns whether `ask` holds for the message, or for it and the one before, as in "now off".
@@ -72,9 +76,10 @@ class Decision {
   bool follows_question_ = false;  // of the model's
   std::vector<Call> earlier_;      // since that message
   Intent intent_ = Intent::Unclear;
-  std::vector<std::string> readers_;  // a tool of unclear effect is in both lists
-  std::vector<std::string> changers_;
-  Choice look_;  // the first choice for a question
+  Names readers_;  // a tool of unclear effect is in both lists
+  Names changers_;
+  Names harmless_;  // the readers that are no changers
+  Choice look_;     // the first choice for a question
 };
 
 }  // namespace murmur::calls

@@ -336,6 +336,22 @@ TEST(Decision, AQuestionGetsNoCallOfAToolThatIsSurelyUnfit) {
   EXPECT_EQ(got("no"), "Perhaps.");
 }
 
+TEST(Decision, SeveralCallsOfAToolThatReadsOutweighADoubt) {
+  const auto got = [](const std::vector<Call>& calls, const char* opinion) {
+    return Played(chat("Are they shut?"), kHelped, {{.calls = calls}, {"No."}},
+                  {{"Are", "question"},
+                   {"unlock: ", "reads"},
+                   {"Tool: ", ""},
+                   {"Tool: look", "no"},
+                   {"Tool: unlock", opinion}})
+        .got;
+  };
+  const std::vector<Call> two{kUnlock, {"c3", kUnlock.name, kUnlock.arguments}};
+  EXPECT_EQ(got(two, "hardly"), kUnlocked + kUnlocked);
+  EXPECT_EQ(got({kUnlock}, "hardly"), "No.");
+  EXPECT_EQ(got(two, "no"), "No.");
+}
+
 TEST(Decision, AQuestionBeginsWithALookIfAHarmlessToolIsMadeForIt) {
   const auto choice = [](const std::string& message, std::map<std::string, std::string> opinions,
                          const std::string& later = "") {
@@ -344,12 +360,23 @@ TEST(Decision, AQuestionBeginsWithALookIfAHarmlessToolIsMadeForIt) {
   };
   const std::string look = "Tool: look: \nUser: ";
   EXPECT_EQ(choice("Is it shut?", {{look, "maybe"}}), R"(required["look"])");
-  EXPECT_EQ(choice("Is it shut? Or not?",
-                   {{look + "Is it shut?$", "yes"}, {look + "Is it shut? Or", "no"}}),
-            R"(required["look"])");
   EXPECT_EQ(choice("Is it shut?", {{look, "hardly"}}), "auto[]");
   EXPECT_EQ(choice("It is shut.", {{look, "yes"}}), "auto[]");
   EXPECT_EQ(choice("Is it shut?", {{look, "yes"}}, turn_with(kLook, "Shut.")), "auto[]");
+}
+
+TEST(Decision, AfterAnUnfitLookAnotherGetsOneChance) {
+  const auto got = [](const char* opinion) {
+    return Played(chat("Is it late?"), kHelped, {{.calls = {kUnlock}}, {"", {kLook}}, {"No idea."}},
+                  {{"Is", "question"},
+                   {"unlock: ", "reads"},
+                   {"Tool: ", ""},
+                   {"Tool: unlock", "no"},
+                   {"Tool: look", opinion}})
+        .choice_of(1);
+  };
+  EXPECT_EQ(got("hardly"), R"(required["look"])");
+  EXPECT_EQ(got("no"), "none[]");
 }
 
 TEST(Decision, AToolOfUnclearEffectIsNeverForcedOnAQuestion) {
@@ -392,19 +419,22 @@ TEST(Decision, ACallThatNamesNothingMustNameAThing) {
   const auto played = [](const std::string& message, const std::string& name) {
     const Attempt bare{.calls = {{"c", "pause", "{}"}}};
     const Attempt named{.calls = {{"c", "pause", R"({"name":")" + name + "\"}"}}};
-    return Played(with_player(message), kHelped,
-                  {bare, name.empty() ? bare : named, name == "Spieler" ? bare : Attempt{"No."}},
-                  {{"P", "request"},
-                   {"pause: ", "changes"},
-                   {"The assistant picked", "wrong"},
-                   {"Text: Pauses a player\nWord: film", "no"},
-                   {"Text: Pauses a player\nWord: Spieler", "yes"}});
+    return Played(
+        with_player(message), kHelped,
+        {bare, name.empty() ? bare : named, message.contains("film") ? Attempt{"No."} : bare},
+        {{"P", "request"},
+         {"pause: ", "changes"},
+         {"The assistant picked: Radio\nThe user had said: Pause the", "wrong"},
+         {"The assistant picked: Radio\nThe user had said: Pause it", "right"},
+         {"Text: Pauses a player\nWord: film", "no"},
+         {"Text: Pauses a player\nWord: Spieler", "yes"}});
   };
   EXPECT_EQ(played("Pause the film", "film").sent.at(1).at("murmur_calls").at("needed"), "name");
   EXPECT_EQ(played("Pause the film", "film").got, R"(pause{"name":"film"})");
   EXPECT_EQ(played("Pause the film", "Radio").got, "No.");
   EXPECT_EQ(played("Pause the film", "").got, "No.");
   EXPECT_EQ(played("Pausiere den Spieler", "Spieler").got, "pause{}");
+  EXPECT_EQ(played("Pause it", "Radio").got, "pause{}");
   EXPECT_EQ(played("Pause the player", "Radio").sent.size(), 1U);
   const Played timed(with_player("Pause the film"), kHelped,
                      {{.calls = {{"c", "pause", R"({"minutes":8})"}}}},

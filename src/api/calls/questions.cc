@@ -304,6 +304,13 @@ std::optional<bool> Questions::is_meant(std::string_view target, std::string_vie
   return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kPossible);
 }
 
+std::optional<bool> Questions::may_be_meant(std::string_view target, std::string_view message) {
+  constexpr double kConceivable = 0.1;
+  const Pick pick{utf8_prefix(target, kTextBytesMax), message};
+  const auto* odds = odds_for(question_about(pick, kAboutTarget, as_picked, {"right", "wrong"}));
+  return odds == nullptr ? std::nullopt : std::optional(odds->front() >= kConceivable);
+}
+
 std::optional<bool> Questions::is_word_of(const Field& tool, std::string_view word) {
   const std::string_view text = first_sentence_of(utf8_prefix(description_of(tool), kTextBytesMax));
   const std::string question = "Text: " + std::string(text) + "\nWord: " + std::string(word);

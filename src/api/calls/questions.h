@@ -56,6 +56,8 @@ class Questions {
   /// Returns whether `target`, the texts among a call's arguments, is what the message speaks of.
   /// A "yes" that is not sure must hold when the question is asked in other words.
   [[nodiscard]] std::optional<bool> is_meant(std::string_view target, std::string_view message);
+  /// Likewise, but only a sure "no" counts.
+  [[nodiscard]] std::optional<bool> may_be_meant(std::string_view target, std::string_view message);
   /// Returns whether the tool's description has this word, in any language, as a timer's has
   /// "temporizador". Such a word names no particular thing.
   [[nodiscard]] std::optional<bool> is_word_of(const Field& tool, std::string_view word);
