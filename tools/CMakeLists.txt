@@ -1,3 +1,2 @@
-add_subdirectory(exam_question)
 add_subdirectory(kinds)
 add_subdirectory(tiny_gguf)

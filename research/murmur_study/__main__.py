@@ -55,7 +55,7 @@ def floats(text):
 
 
 def parse():
-    parser = argparse.ArgumentParser(prog="study/run", description=__doc__)
+    parser = argparse.ArgumentParser(prog="research/run", description=__doc__)
     add = parser.add_argument
     add("--models", type=pathlib.Path, metavar="FOLDER", help="GGUF files; default: Murmur's own")
     add("--split", type=pathlib.Path, metavar="FILE",
@@ -74,7 +74,7 @@ def parse():
     add("--prompts", type=int, choices=range(1, len(PROMPTS) + 1), metavar="N", help="in each cell")
     add("--tokens", type=int, metavar="N", help="in each answer")
     add("--peers", type=pathlib.Path, metavar="FOLDER",
-        help="vLLM and DeepSpeed, as study/install_peers FOLDER installs them")  # fmt: skip
+        help="vLLM and DeepSpeed, as research/install_peers FOLDER installs them")  # fmt: skip
     add("--dataset", type=pathlib.Path, action="append", metavar="FILE",
         help="questions for the quality of answers, as for murmur eval; repeatable")  # fmt: skip
     add("--recorded", type=pathlib.Path, action="append", default=[], metavar="FILE",
@@ -164,7 +164,7 @@ def main():
             print(f"error: {error}", file=sys.stderr)
             sys.exit(2)  # as the scripts do if they cannot start
     study = study_of(options)
-    program.MURMUR = study.murmur  # for the programs of bench/, which are imported later
+    program.MURMUR = study.murmur  # for the programs of research/, which are imported later
     about = machine.describe(study)
     build = about["settings"]["build"]
     keep_build(study.out, build)
@@ -190,7 +190,7 @@ def run(name, study, records):
     began, broke = time.monotonic(), {}
     try:
         experiment.measure(study, records)
-    # The programs of bench/ end with a message if a node does not start.
+    # The programs of research/ end with a message if a node does not start.
     except (*BREAKS, SystemExit) as error:
         say(f"  error: {error}")
         broke = {"the rest of this experiment": " ".join(str(error).split())[:200]}

@@ -1,4 +1,4 @@
-"""Runs `murmur bench` for load.py and calibrate.py."""
+"""Runs `murmur bench` for load.py."""
 
 import pathlib
 import signal

@@ -1,1 +1,1 @@
-"""Nodes, hosts, links and statistics for bench/ and study/. It needs only the standard library."""
+"""Nodes, hosts, links and statistics for the scripts and the study. It needs only the standard library."""

@@ -26,7 +26,7 @@ def vllm(study, lab, how):
     """`how`: "pipeline" puts half of the layers on each of two hosts, "tensor" half of every layer;
     None: one host has all."""
     if study.peers is None:
-        raise LabError("not installed (study/install_peers)")
+        raise LabError("not installed (research/install_peers)")
     if how == "tensor" and heads_of(study.split) % 2:
         raise LabError(f"two devices cannot share {heads_of(study.split)} attention heads equally")
     hosts = lab.hosts[: 2 if how else 1]

@@ -61,7 +61,7 @@ class ZeroInference:
 def zero(study, lab, ranks, from_disk=False):
     """The weights are shared out among `ranks` hosts, or lie on the disk of a single one."""
     if study.peers is None:
-        raise LabError("not installed (study/install_peers)")
+        raise LabError("not installed (research/install_peers)")
     hosts = lab.hosts[:ranks]
     disk = study.out / "weights/zero"
     words = [study.peers / "bin/python", PROGRAM, study.model.folder]

@@ -6,13 +6,11 @@ import test from 'node:test';
 import OpenAI from 'openai';
 import {
   ask,
-  benchScript,
   collect,
   endlessModel,
   eventually,
   noBytesModel,
   run,
-  runProgram,
   scratch,
   startForeignServer,
   startNode,
@@ -287,7 +285,7 @@ test('the simulator runs with the speeds that were measured on this device', asy
   // The small model writes thousands of tokens per second, but both answers must overlap.
   const lengths = ['--prompt-tokens', '64', '--answer-tokens', '400'];
   const brief = ['--slots', '2', '--rounds', '1', ...lengths];
-  const calibrate = (...args) => runProgram([...benchScript('calibrate'), ...brief, ...args]);
+  const calibrate = (...args) => run(['bench', 'calibrate', ...brief, ...args]);
   const model = ['--model', tinyModel(1), '--threads', '1'];
   const { code, stdout, stderr } = await calibrate(...model, '--out', profile, '--json');
   assert.equal(code, 0, stderr);
