@@ -53,7 +53,7 @@ add_subdirectory(interop)
 
 # What the JavaScript tests start or install. scripts/test builds the rest while they run.
 add_custom_target(story_programs)
-add_dependencies(story_programs murmur man_page tiny_models bare_member)
+add_dependencies(story_programs murmur man_page tiny_models)
 if(MURMUR_BUNDLED_ENGINE)
   add_dependencies(story_programs kernels_model)
 endif()

@@ -65,8 +65,8 @@ void ActiveRuns::start(Instant now, const PromptSubmitted& input, Effects& out) 
   }
   RunId id{node_.rng.next()};
   while (runs_.contains(id)) { id = RunId{node_.rng.next()}; }
-  const bool aggregates = node_.engine.aggregates && !plan.background &&
-                          !node_.members.has_far_better_model(now);
+  const bool aggregates =
+      node_.engine.aggregates && !plan.background && !node_.members.has_far_better_model(now);
   runs_.emplace(id,
                 ActiveRun{id, RunClient(input.request, plan), now, demand,
                           moa::Run(id, plan, chat.prompt.conversation, chat.sampling, needs, now),
@@ -159,12 +159,6 @@ void ActiveRuns::on(Instant now, const ProposalRefused& input, Effects& out) {
   const std::optional<NodeId> peer = peer_of(input.call);
   if (!peer) { return; }
   Failure failure = input.failure;
-  if (failure.kind == FailureKind::BadRequest &&
-      failure.message.find(wire::kAbilityProbe) != std::string::npos) {
-    node_.peers.lacks_abilities(*peer);
-    return end_call(now, input.call, {moa::ProposalOutcome::Refused, say("peer_too_old")},
-                    input.traffic, out);
-  }
   const bool is_engines =
       failure.kind == FailureKind::EngineFailed || failure.kind == FailureKind::EngineUnavailable;
   if (is_engines) {  // others are better asked for a while
@@ -370,8 +364,8 @@ void ActiveRuns::ask_own_model(Instant now, ActiveRun& active, const moa::StartA
   auto offered =
       active.run.plan().background
           ? node_.dispatcher.offer_background(now, owner, class_of(task), std::move(chat))
-          : node_.dispatcher.offer_reserved(now, owner, class_of(task), std::move(chat),
-                                            demand, line_of(active.run), out);
+          : node_.dispatcher.offer_reserved(now, owner, class_of(task), std::move(chat), demand,
+                                            line_of(active.run), out);
   if (const auto* job = std::get_if<JobId>(&offered)) {
     active.attempts.emplace(start.attempt, *job);
     const moa::Plan& plan = active.run.plan();
@@ -404,9 +398,7 @@ void ActiveRuns::ask_peer(Instant now, ActiveRun& active, const moa::StartAttemp
   const bool is_shown = start.state->is_shown();
   const CallId call = node_.call_ids.next();
   const bool is_background = active.run.plan().background.has_value();
-  const auto& abilities = node_.peers.traits(start.state->proposer).abilities;
-  const bool gives_way =
-      task.is_opinion && abilities && abilities->covers({wire::Abilities::kBackground});
+  const bool gives_way = task.is_opinion && node_.peers.traits(start.state->proposer).is_member;
   calls_.emplace(
       call,
       Call{{active.id, start.attempt}, start.state->proposer, now, is_background || gives_way});

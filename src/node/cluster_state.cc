@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/say.h"
-#include "node/wire/abilities.h"
 
 namespace murmur::node {
 namespace {
@@ -116,11 +115,8 @@ std::uint32_t percent(double share) {
   return static_cast<std::uint32_t>(std::lround(100 * std::clamp(share, 0.0, 1.0)));
 }
 
-std::string own_features(bool own_work_only, bool accepts_bulk) {
-  return "load," + wire::to_feature(wire::kOwnAbilities) +
-         (own_work_only ? "," + std::string(membership::kOwnWorkOnly) : "") +
-         (accepts_bulk ? "," + std::string(membership::kReadsTogether) : "") +
-         (accepts_bulk ? "," + std::string(membership::kAcceptsBulk) : "");
+std::string own_features(bool own_work_only) {
+  return own_work_only ? "load," + std::string(membership::kOwnWorkOnly) : "load";
 }
 
 NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
@@ -132,9 +128,7 @@ NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
   meta.features = features;
   meta.slots = slots;
   meta.device = entered.device;
-  if (meta.has_feature(membership::kAcceptsBulk)) {
-    meta.engine_generation = membership::kEngineGeneration;
-  }
+  meta.engine_generation = membership::kEngineGeneration;
   return meta;
 }
 
@@ -146,15 +140,13 @@ membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, s
           .meta = std::move(meta),
           .incarnation = entered.incarnation,
           .seed = seed,
-          .keyed = entered.keyed,
           .signatures = &signatures,
           .names = entered.names};
 }
 
 /// Returns whether this member can be asked for proposals.
 bool takes_proposals(const PeerInfo& member) {
-  return member.meta && member.genuine && !member.meta->peer_url.empty() &&
-         !member.meta->model.empty();
+  return member.meta && !member.meta->peer_url.empty() && !member.meta->model.empty();
 }
 
 }  // namespace
@@ -164,7 +156,7 @@ ClusterState::ClusterState(Instant now, const ClusterEntered& entered, std::uint
                            membership::Signatures& signatures)
     : entered_at_(now),
       name_(entered.name),
-      features_(own_features(own_work_only, entered.accepts_bulk)),
+      features_(own_features(own_work_only)),
       signatures_(signatures),
       own_(first_meta(entered, slots, features_)),
       wanted_(own_),
@@ -335,7 +327,6 @@ void ClusterState::read_record(const membership::RecordPtr& record, std::vector<
   const auto& read = record->signed_meta(signatures_);
   member.record = record;
   member.meta = read ? &read->meta : nullptr;
-  member.genuine = read && read->genuine;
   if (!takes_proposals(member)) { return lose(record->name, say("peer_takes_no_proposals"), out); }
   const membership::RecordPtr before = std::exchange(member.asked_by, record);
   if (before && before->signed_meta(signatures_)->meta == *member.meta) { return; }

@@ -62,8 +62,7 @@ class Announcer {
 /// Information about a member beyond its membership.
 struct PeerInfo {
   membership::RecordPtr record;                ///< the current one
-  const membership::NodeMeta* meta = nullptr;  ///< null: a Serf agent, or invalid metadata
-  bool genuine = false;  ///< signed by the key in the record, to which its name belongs
+  const membership::NodeMeta* meta = nullptr;  ///< signed by its name's key
   membership::RecordPtr asked_by;      ///< the record by which it may be asked; null: it may not be
   std::optional<wire::Load> load;      ///< the newest, from an ack or a proposal
   Instant load_at = {};                ///< when that was heard

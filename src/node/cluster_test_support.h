@@ -28,9 +28,9 @@ inline membership::NodeMeta meta_of(unsigned char number, std::string model = "t
 }
 
 inline std::string signed_meta(std::string_view name, unsigned char number,
-                               const membership::NodeMeta& meta) {
+                               const membership::NodeMeta& meta, const membership::Stamp& stamp) {
   membership::Checksums own(static_cast<char>(number));
-  return membership::encode_node_meta(name, meta, own);
+  return membership::encode_node_meta(name, meta, own, stamp);
 }
 
 inline ClusterEntered entered(std::string name, unsigned char number) {

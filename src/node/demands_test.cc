@@ -12,15 +12,14 @@
 namespace murmur::node {
 namespace {
 
-/// A node with one slot and two places, a peer with a larger model, and one of an older version.
+/// A node with one slot and two places, and a peer with a larger model.
 class Lines : public ::testing::Test {
  protected:
   Lines() { tell(EngineReady{.model = "small-1b"}); }
 
   static node::Setup setup() {
     std::vector<PeerDirectory::Entry> peers{
-        {{NodeId{2}, "attic"}, {.model = "large", .parameters = 70'000'000'000}},
-        {{NodeId{3}, "cellar"}, {.model = "old", .abilities = wire::Abilities{3}}}};
+        {{NodeId{2}, "attic"}, {.model = "large", .parameters = 70'000'000'000}}};
     return {.self = {NodeId{1}, "desk"},
             .peers = std::make_shared<const PeerDirectory>(std::move(peers)),
             .queue_limits = {.jobs = 2}};
@@ -137,15 +136,6 @@ TEST_F(Lines, AreNeverAnsweredByAMemberThatTheyDoNotName) {
   EXPECT_EQ(ends_[line_for("attic")], "queue_full");  // it is down now
   EXPECT_EQ(calls_.size(), 3U);
   EXPECT_TRUE(jobs_.empty());
-}
-
-TEST_F(Lines, AreNotForAnOlderMemberWhoseOwnerTheyWouldDelay) {
-  std::vector<std::string> names;
-  for (const moa::Member& member : node_.background_members(Instant(), {})) {
-    names.push_back(member.name);
-  }
-  EXPECT_EQ(names, (std::vector<std::string>{"attic", "desk"}));
-  EXPECT_EQ(ends_[line_for("cellar")], "queue_full");
 }
 
 TEST_F(Lines, DoNotHoldUpADrain) {

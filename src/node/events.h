@@ -168,14 +168,12 @@ struct ClusterEntered {
   std::string name;           ///< unique in the cluster
   gossip::Endpoint endpoint;  ///< where gossip reaches this node
   std::uint32_t incarnation = 1;
-  bool keyed = false;      ///< the cluster's gossip is encrypted, so its key can be changed
   std::string peer_url;    ///< where peers ask this node for proposals
   std::string public_key;  ///< the key by which peers recognise it
   std::string version;     ///< of murmur
   membership::DeviceFacts device = {};
   membership::NameBook names = {};          ///< Membership::names() of the last run
   membership::NameBook audience_keys = {};  ///< Sharing::keys() of the last run
-  bool accepts_bulk = false;                ///< announced as membership::kAcceptsBulk
 };
 /// The memory that this node lends has changed. May come before ClusterEntered.
 struct LendingChanged {

@@ -111,7 +111,6 @@ void Examiner::look(Instant now, Effects& out) {
       turn = moa::next_thinking_trial(reliability, situation.members, i);
     }
     is_needed = is_needed || turn;
-    // A node of an older release would not refuse the question when it is busy.
     if (turn && !member.busy && conduct_[member.node].rests_until <= now) {
       ask(now, member, *turn, out);
     }

@@ -83,8 +83,7 @@ std::optional<moa::Member> KnownMembers::for_background(Instant now, const std::
   if (name == self_.name) {
     if (dispatcher_.takes_jobs()) { member = describe(now, {self_.id, own_traits(now)}, 0); }
   } else if (const std::optional<NodeId> peer = peers_.find(name);
-             peer && peers_.is_up(*peer, now) &&
-             peers_.may_get(*peer, {wire::Abilities::kBackground})) {
+             peer && peers_.is_up(*peer, now)) {
     member = describe(now, {*peer, peers_.traits(*peer)}, 0);
   }
   if (member) { member->rate(reliability_, own_source(), script); }
@@ -185,8 +184,7 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
     if (info != nullptr && info->meta) {
       member.model_name = info->meta->model;
       slots = info->meta->slots;
-      member.runs_own_engine = !info->meta->model_hash.empty() && node.traits.abilities &&
-                               node.traits.abilities->covers({wire::Abilities::kForm});
+      member.runs_own_engine = !info->meta->model_hash.empty();
       member.can_think = info->meta->has_feature(membership::kCanThink);
     }
     const std::optional<wire::Load> load = info != nullptr ? info->load : std::nullopt;
@@ -198,7 +196,6 @@ moa::Member KnownMembers::describe(Instant now, const Candidate& node, std::size
   // A peer of which nothing is known yet is told from others by its name.
   member.model = traits.model.empty() ? model_key(member.name, "") : traits.model;
   member.is_model_known = member.own || !traits.model.empty();
-  // Earlier releases announce nothing about tools.
   member.lacks_tools =
       member.model == own_source().model ? engine_.lacks_tools : traits.lacks_tools;
   member.parameters = traits.parameters;

@@ -256,11 +256,14 @@ class Walk {
     const auto incarnation = static_cast<std::uint32_t>(1 + rng_.below(200));
     membership::NodeMeta meta = test::meta_of(number, rng_.below(4) == 0 ? "" : "tiny");
     if (rng_.below(4) == 0) { meta.peer_url += "0"; }
-    const std::string bytes = test::signed_meta(name, number, meta);
+    const std::string bytes =
+        test::signed_meta(name, number, meta, {incarnation, test::endpoint(number)});
     const std::string from = rng_.below(2) == 0 ? name : "x";
+    const std::string signature = membership::Checksums(static_cast<char>(number))
+                                      .sign(membership::goodbye_text(name, incarnation));
     switch (rng_.below(5)) {
       case 0: return hear(gossip::Suspect{incarnation, name, from});
-      case 1: return hear(gossip::Dead{incarnation, name, from});
+      case 1: return hear(gossip::Dead{incarnation, name, from, signature});
       default: return hear(gossip::Alive{incarnation, name, test::endpoint(number), bytes, {}});
     }
   }

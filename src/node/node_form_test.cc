@@ -221,37 +221,6 @@ TEST_F(FormTest, APeerLearnsWhenItsJobLeavesTheQueue) {
   EXPECT_TRUE(of_kind<ReplyPiece>(out_).at(0).delta.prefill);
 }
 
-TEST_F(FormTest, APeerThatIsTooOldForAFormIsAskedForOneOnlyOnce) {
-  start_with_peer(kLarger);
-  submit({});
-  const std::string unknown = "murmur." + std::string(wire::kAbilityProbe) + " is not known";
-  tell(ProposalRefused{called(), {FailureKind::BadRequest, unknown}});
-  const StartJob own = started();
-  EXPECT_EQ(chat_of(own).form, form_);
-  tell(Generated{own.job, event_with("{}")});
-  tell(JobEnded{own.job, prompt::GenerationEnd{}});
-
-  submit({});
-  EXPECT_TRUE(of_kind<AskPeer>(out_).empty());
-  tell(RequestAbandoned{RequestId{1}});
-  form_ = nullptr;
-  submit({});
-  EXPECT_EQ(of_kind<AskPeer>(out_).size(), 1U) << "it still writes plain text";
-}
-
-TEST_F(FormTest, APeerGetsOnlyWhatItAnnounces) {
-  for (const std::uint32_t bits : {wire::Abilities::kFields, wire::Abilities::kForm}) {
-    const PeerTraits traits{.model = "other", .parameters = kLarger, .abilities = {{bits}}};
-    core_ = std::make_unique<NodeCore>(
-        node::Setup{.self = {NodeId{1}, "attic"},
-                    .peers = std::make_shared<const PeerDirectory>(
-                        std::vector<PeerDirectory::Entry>{{{NodeId{2}, "cellar"}, traits}})});
-    tell(EngineReady{"own-1b", 4096});
-    submit({});
-    EXPECT_EQ(of_kind<AskPeer>(out_).size(), bits == wire::Abilities::kForm ? 1U : 0U);
-  }
-}
-
 TEST_F(FormTest, APeerThatThinksWithoutEndLosesTheAnswerToAnother) {
   form_ = nullptr;
   start_with_peer(kLarger);

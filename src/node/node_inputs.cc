@@ -18,7 +18,7 @@ PeerTraits traits_of(const membership::NodeMeta& meta) {
           meta.parameters,
           static_cast<double>(meta.decode_tokens_per_s),
           meta.context_tokens,
-          wire::abilities_in(meta.features),
+          /*is_member=*/true,
           meta.slots,
           static_cast<double>(meta.prefill_tokens_per_s),
           meta.has_feature(membership::kCanThink),

@@ -53,11 +53,20 @@ class ClusterNodeTest : public testing::Test {
   void gossip(const gossip::Message& message) {
     tell(GossipHeard{membership::DatagramHeard{test::endpoint(99), std::span(&message, 1)}});
   }
-  void alive(const std::string& name, unsigned char number, const std::string& meta) {
-    gossip(gossip::Alive{++incarnation_, name, test::endpoint(number), meta, {}});
+  /// `signer` is the member whose key signs the record, if that is another.
+  void alive(const std::string& name, unsigned char number, const NodeMeta& meta,
+             std::optional<unsigned char> signer = std::nullopt) {
+    const membership::Stamp stamp{++incarnation_, test::endpoint(number)};
+    const std::string bytes = test::signed_meta(name, signer.value_or(number), meta, stamp);
+    gossip(gossip::Alive{stamp.incarnation, name, stamp.endpoint, bytes, {}});
+  }
+  void says_goodbye(const std::string& name) {
+    membership::Checksums own(core_->cluster()->peer_info(name)->meta->public_key.front());
+    const std::string signature = own.sign(membership::goodbye_text(name, incarnation_));
+    gossip(gossip::Dead{incarnation_, name, name, signature});
   }
   void meet(const std::string& name, unsigned char number) {
-    alive(name, number, test::signed_meta(name, number, test::meta_of(number)));
+    alive(name, number, test::meta_of(number));
   }
   void wake_until(Instant end) {
     while (core_->next_deadline().at <= end) {
@@ -134,7 +143,7 @@ class ClusterWithBetterMember : public ClusterNodeTest {
   void meet_with(const std::string& name, unsigned char number, std::uint64_t parameters) {
     NodeMeta meta = test::meta_of(number, name + "-model");
     meta.parameters = parameters;
-    alive(name, number, test::signed_meta(name, number, meta));
+    alive(name, number, meta);
   }
 
   /// Lets the own model write the answer that it was just asked for, and returns the remarks.
@@ -169,7 +178,7 @@ TEST_F(ClusterWithBetterMember, SkipsAWriterWhoseModelWentAfterItWasChosen) {
   tell(JobEnded{own, prompt::GenerationEnd{}});
   const AskPeer synthesis = orders<AskPeer>().at(0);
   ASSERT_EQ(core_->peers().name(synthesis.peer), "desk");
-  alive("shed", 3, test::signed_meta("shed", 3, test::meta_of(3, "")));
+  alive("shed", 3, test::meta_of(3, ""));
   referee_.call_ended(synthesis.call);
   tell(PeerFailed{synthesis.call, "it is silent", {}});
   EXPECT_TRUE(orders<AskPeer>().empty());
@@ -180,7 +189,7 @@ TEST_F(ClusterWithBetterMember, WaitsForAFarLargerModelThatWritesOneTokenASecond
   NodeMeta meta = test::meta_of(2, "desk-model");
   meta.parameters = 30'000'000'000;
   meta.decode_tokens_per_s = 1;
-  alive("desk", 2, test::signed_meta("desk", 2, meta));
+  alive("desk", 2, meta);
   // Members that are new are compared on such a question, in a layer of at most two minutes.
   conversation_ = std::make_shared<const prompt::Conversation>(
       1, prompt::Message{prompt::Role::User, "How many are 17 and 25?"});
@@ -189,7 +198,7 @@ TEST_F(ClusterWithBetterMember, WaitsForAFarLargerModelThatWritesOneTokenASecond
   const CallId call = referee_.open_calls().begin()->first;
   for (int token = 0; token < 400; ++token) {
     now_ = now_ + 1s;
-    alive("desk", 2, test::signed_meta("desk", 2, meta));  // nobody answers the probes here
+    alive("desk", 2, meta);  // nobody answers the probes here
     tell(ProposalText{call, {.text = std::to_string(token * token) + " ", .tokens = 1}});
     ASSERT_EQ(orders<ReplyPiece>().size(), 1U) << token;
   }
@@ -197,7 +206,7 @@ TEST_F(ClusterWithBetterMember, WaitsForAFarLargerModelThatWritesOneTokenASecond
 
 TEST_F(ClusterWithBetterMember, AnAnswerSaysThatItFailedAndTheNextThatItIsAway) {
   ASSERT_EQ(ask(3), std::set<std::string>{"desk"});
-  gossip(gossip::Dead{incarnation_, "desk", "shed"});
+  says_goodbye("desk");
   EXPECT_EQ(remarks_on_own_answer(),
             std::vector<Sentence>{"desk knows more, but gave no answer, so attic answered"});
   EXPECT_EQ(next_remarks(), away_);
@@ -205,7 +214,7 @@ TEST_F(ClusterWithBetterMember, AnAnswerSaysThatItFailedAndTheNextThatItIsAway) 
 
 TEST_F(ClusterWithBetterMember, ASmallModelIsMissedBesideATinyOne) {
   meet_with("desk", 2, 500'000'000);
-  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  says_goodbye("desk");
   EXPECT_EQ(next_remarks(), away_);
 }
 
@@ -228,13 +237,13 @@ TEST_F(ClusterWithBetterMember, ItIsNotMissedIfItsContextIsTooSmall) {
   NodeMeta meta = test::meta_of(2, "desk-model");
   meta.parameters = 30'000'000'000;
   meta.context_tokens = 16;
-  alive("desk", 2, test::signed_meta("desk", 2, meta));
-  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  alive("desk", 2, meta);
+  says_goodbye("desk");
   EXPECT_TRUE(next_remarks().empty());
 }
 
 TEST_F(ClusterWithBetterMember, ItIsMissedForADay) {
-  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  says_goodbye("desk");
   now_ = now_ + (Absences::kMissedFor - 1s);
   EXPECT_EQ(next_remarks(), away_);
   now_ = now_ + 1s;
@@ -242,20 +251,20 @@ TEST_F(ClusterWithBetterMember, ItIsMissedForADay) {
 }
 
 TEST_F(ClusterWithBetterMember, ItIsNotMissedOnceItIsRemoved) {
-  gossip(gossip::Dead{incarnation_, "desk", "shed"});
+  says_goodbye("desk");
   tell(GossipHeard{membership::MemberRemoved{"desk"}});
   EXPECT_TRUE(next_remarks().empty());
 }
 
 TEST_F(ClusterWithBetterMember, ItIsNotMissedByAQuestionForTheOwnModel) {
-  gossip(gossip::Dead{incarnation_, "desk", "desk"});
+  says_goodbye("desk");
   EXPECT_TRUE(next_remarks(0).empty());
 }
 
 TEST_F(ClusterWithBetterMember, AMemberThatKnowsNoMoreIsNotMissed) {
   tell(GossipHeard{membership::MemberRemoved{"desk"}});
   meet_with("pi", 3, 100'000'000);
-  gossip(gossip::Dead{incarnation_, "pi", "pi"});
+  says_goodbye("pi");
   EXPECT_TRUE(next_remarks().empty());
 }
 
@@ -270,23 +279,21 @@ TEST_F(ClusterNodeTest, AsksPeersThatGossipFound) {
 }
 
 TEST_F(ClusterNodeTest, DoesNotAskMembersWithoutAModel) {
-  alive("agent", 2, "");  // a Serf agent
-  alive("loading", 3, test::signed_meta("loading", 3, test::meta_of(3, "")));
+  alive("loading", 3, test::meta_of(3, ""));
   EXPECT_TRUE(ask(3).empty());
 }
 
 TEST_F(ClusterNodeTest, DoesNotAskAMemberWithAForgedRecord) {
-  alive("cellar", 2, test::signed_meta("cellar", 7, test::meta_of(2)));  // another's signature
-  alive("shed", 3, test::signed_meta("cellar", 3, test::meta_of(3)));    // another's record
+  alive("cellar", 2, test::meta_of(2), 7);  // another's signature
   EXPECT_TRUE(orders<AttachPeer>().empty());
   EXPECT_TRUE(ask(3).empty());
-  EXPECT_FALSE(core_->cluster()->peer_info("cellar")->genuine);
+  EXPECT_EQ(core_->cluster()->peer_info("cellar"), nullptr);
 }
 
 TEST_F(ClusterNodeTest, AnotherKeyCannotTakeOverAName) {
   meet("cellar", 2);
   NodeMeta impostor = test::meta_of(7);
-  alive("cellar", 2, test::signed_meta("cellar", 7, impostor));  // signed, but not by its owner
+  alive("cellar", 2, impostor, 7);  // signed, but not by its owner
   EXPECT_TRUE(orders<AttachPeer>().empty());
   EXPECT_EQ(core_->cluster()->peer_info("cellar")->meta->public_key, std::string(32, '\2'));
   EXPECT_TRUE(ask(3).empty()) << "it has to show that it is still at that address";
@@ -297,7 +304,7 @@ TEST_F(ClusterNodeTest, AnotherKeyCannotTakeOverAName) {
 TEST_F(ClusterNodeTest, AnotherNodeWithItsNameIsNotMistakenForItself) {
   meet("cellar", 2);
   for (int i = 0; i < 10; ++i) {
-    alive("attic", 9, test::signed_meta("attic", 9, test::meta_of(9)));
+    alive("attic", 9, test::meta_of(9));
     wake_until(now_ + 10s);
     EXPECT_EQ(core_->cluster()->membership().find("attic")->state, membership::NodeState::Alive);
   }
@@ -344,12 +351,10 @@ TEST_F(ClusterNodeTest, AnnouncesALastingLossAndTheReturnOfItsModelWithinASecond
 
 TEST_F(ClusterNodeTest, AnnouncesWhatItLendsAndLacksWithoutAModel) {
   constexpr std::uint64_t kGiB = 1U << 30U;
-  ClusterEntered entered = test::entered("attic", 1);
-  entered.accepts_bulk = true;
-  start({}, Sharing(), true, entered);
+  start({}, Sharing(), true);
   tell(EngineReady{.model = "small", .on_gpu = true});
   wake_until(now_ + 10s);
-  for (const auto word : {membership::kAcceptsBulk, membership::kOwnWorkOnly, membership::kOnGpu}) {
+  for (const auto word : {membership::kOwnWorkOnly, membership::kOnGpu}) {
     EXPECT_TRUE(announced().has_feature(word)) << word;
   }
   tell(EngineLost{"memory is missing", true});
@@ -369,9 +374,7 @@ TEST_F(ClusterNodeTest, AnnouncesWhatItLendsAndLacksWithoutAModel) {
 }
 
 TEST_F(ClusterNodeTest, AsksAMemberOnlyWhileItHasAModel) {
-  const auto announce = [&](const char* model) {
-    alive("cellar", 2, test::signed_meta("cellar", 2, test::meta_of(2, model)));
-  };
+  const auto announce = [&](const char* model) { alive("cellar", 2, test::meta_of(2, model)); };
   announce("");
   EXPECT_TRUE(ask(3).empty());
   announce("tiny");
@@ -384,12 +387,12 @@ TEST_F(ClusterNodeTest, AsksAMemberOnlyWhileItHasAModel) {
   EXPECT_EQ(core_->peers().up(now_).size(), 1U) << "its failure is forgotten";
 }
 
-TEST_F(ClusterNodeTest, TheDeathOfAMemberEndsItsCalls) {
+TEST_F(ClusterNodeTest, TheGoodbyeOfAMemberEndsItsCalls) {
   meet("cellar", 2);
   meet("shed", 3);
   ASSERT_EQ(ask(3), (std::set<std::string>{"cellar", "shed"}));
   ASSERT_EQ(referee_.open_calls().size(), 2U);
-  gossip(gossip::Dead{incarnation_, "shed", "cellar"});
+  says_goodbye("shed");
   EXPECT_EQ(orders<CancelCall>().size(), 1U);
   EXPECT_EQ(orders<DetachPeer>().size(), 1U);
   EXPECT_EQ(referee_.open_calls().size(), 1U);
@@ -397,7 +400,7 @@ TEST_F(ClusterNodeTest, TheDeathOfAMemberEndsItsCalls) {
   EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
 }
 
-TEST_F(ClusterNodeTest, ALayerOfDeadMembersClosesAtOnce) {
+TEST_F(ClusterNodeTest, ALayerOfGoneMembersClosesAtOnce) {
   meet("cellar", 2);
   ASSERT_EQ(ask(1).size(), 1U);
   const JobId own = *referee_.running().begin();
@@ -405,7 +408,7 @@ TEST_F(ClusterNodeTest, ALayerOfDeadMembersClosesAtOnce) {
   tell(Generated{own, {"An answer.", {}, 2, nullptr}});
   tell(JobEnded{own, prompt::GenerationEnd{}});
   EXPECT_TRUE(orders<ReplyEnd>().empty());
-  gossip(gossip::Dead{incarnation_, "cellar", "shed"});
+  says_goodbye("cellar");
   EXPECT_FALSE(orders<StartJob>().empty() && orders<ReplyEnd>().empty());
 }
 
@@ -429,8 +432,8 @@ TEST_F(ClusterNodeTest, AMemberThatWorksOnlyForItselfIsNoPeer) {
   meet("cellar", 2);
   ASSERT_EQ(ask(3).size(), 1U);
   NodeMeta meta = test::meta_of(2);
-  meta.features = "load,can=7,own";
-  alive("cellar", 2, test::signed_meta("cellar", 2, meta));
+  meta.features = "load,own";
+  alive("cellar", 2, meta);
   EXPECT_EQ(orders<CancelCall>().size(), 1U);
   EXPECT_EQ(core_->peers().size(), 0U);
   EXPECT_EQ(core_->background_members(now_, {}).size(), 1U);
@@ -467,7 +470,7 @@ TEST_F(ClusterNodeTest, AMemberWithAnotherProtocolGetsNoWorkUntilItIsUpgraded) {
   membership::NodeMeta meta = test::meta_of(2);
   for (const std::uint32_t protocol : {0U, membership::kProtocol + 1}) {
     meta.protocol = protocol;
-    alive("cellar", 2, test::signed_meta("cellar", 2, meta));
+    alive("cellar", 2, meta);
     EXPECT_EQ(core_->cluster()->peer_info("cellar")->meta->protocol, protocol);
     EXPECT_EQ(core_->peers().size(), 0U);
   }
@@ -481,7 +484,7 @@ TEST_F(ClusterNodeTest, AMemberWithAnOutsideServerIsAskedOnlyWithConsent) {
     meet(name, number);
     membership::NodeMeta meta = test::meta_of(number);
     meta.is_outside = true;
-    alive(name, number, test::signed_meta(name, number, meta));
+    alive(name, number, meta);
   };
   moves_out("cellar", 2);
   moves_out("shed", 3);
@@ -497,18 +500,18 @@ TEST_F(ClusterNodeTest, ANameInItsAudienceDoesNotPassToAnotherKey) {
   again.audience_keys = core_->sharing().keys();
   start({}, Sharing(Sharing::Names{"cellar"}), false, again);
   meet("cellar", 7);
-  EXPECT_TRUE(core_->cluster()->peer_info("cellar")->genuine);
+  EXPECT_NE(core_->cluster()->peer_info("cellar"), nullptr);
   EXPECT_EQ(core_->peers().size(), 0U);
-  gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
+  says_goodbye("cellar");
   tell(GossipHeard{membership::DeviceAdmitted{"cellar"}});
   meet("cellar", 8);
-  EXPECT_TRUE(core_->cluster()->peer_info("cellar")->genuine);
+  EXPECT_NE(core_->cluster()->peer_info("cellar"), nullptr);
   EXPECT_EQ(core_->peers().size(), 0U);
 }
 
 TEST_F(ClusterNodeTest, APeerThatLeftIsNotAskedUntilItComesBack) {
   meet("cellar", 2);
-  gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
+  says_goodbye("cellar");
   EXPECT_EQ(orders<DetachPeer>().size(), 1U);
   EXPECT_TRUE(ask(3).empty());
   meet("cellar", 2);
@@ -517,7 +520,7 @@ TEST_F(ClusterNodeTest, APeerThatLeftIsNotAskedUntilItComesBack) {
 
 TEST_F(ClusterNodeTest, AMemberIsAwayUntilItComesBackEvenIfItIsForgotten) {
   meet("cellar", 2);
-  gossip(gossip::Dead{incarnation_, "cellar", "cellar"});
+  says_goodbye("cellar");
   wake_until(now_ + 60s);
   EXPECT_EQ(core_->cluster()->membership().find("cellar"), nullptr);
   EXPECT_EQ(core_->cluster()->away().size(), 1U);
@@ -531,7 +534,7 @@ TEST_F(ClusterNodeTest, APeerThatMovedIsAskedAtItsNewAddress) {
   ASSERT_EQ(ask(1).size(), 1U);
   NodeMeta moved = test::meta_of(2);
   moved.peer_url = "https://10.0.0.2:9000";
-  alive("cellar", 2, test::signed_meta("cellar", 2, moved));
+  alive("cellar", 2, moved);
   EXPECT_EQ(orders<CancelCall>().size(), 1U);
   ASSERT_EQ(orders<AttachPeer>().size(), 1U);
   EXPECT_EQ(orders<AttachPeer>()[0].url, "https://10.0.0.2:9000");
@@ -543,7 +546,7 @@ TEST_F(ClusterNodeTest, AChangeOfSpeedCancelsNoCall) {
   NodeMeta faster = test::meta_of(2);
   faster.decode_tokens_per_s = 50;
   faster.own_percent = 30;
-  alive("cellar", 2, test::signed_meta("cellar", 2, faster));
+  alive("cellar", 2, faster);
   EXPECT_TRUE(orders<CancelCall>().empty());
   EXPECT_TRUE(orders<AttachPeer>().empty());
   EXPECT_EQ(core_->peers().up(now_).front().traits.capacity, (moa::Capacity{50, 0.3}));
@@ -553,7 +556,7 @@ TEST_F(ClusterNodeTest, APeerNamedByHandKeepsTheUsersSettings) {
   start({{NodeId{2}, "cellar"}});
   meet("cellar", 2);
   EXPECT_TRUE(orders<AttachPeer>().empty());
-  gossip(gossip::Dead{incarnation_, "cellar", "shed"});
+  says_goodbye("cellar");
   EXPECT_TRUE(orders<DetachPeer>().empty());
   EXPECT_EQ(ask(3), std::set<std::string>{"cellar"});
 }
@@ -650,7 +653,7 @@ TEST_F(ClusterNodeTest, AnnouncesItsOwnUsersShare) {
 TEST_F(ClusterNodeTest, AsksPeersWithSpareCapacityMoreOften) {
   NodeMeta busy = test::meta_of(2);
   busy.own_percent = 90;
-  alive("cellar", 2, test::signed_meta("cellar", 2, busy));
+  alive("cellar", 2, busy);
   meet("shed", 3);
   choice_ = moa::PeerChoice::Capacity;
   int cellar = 0;
@@ -672,7 +675,7 @@ TEST_F(ClusterNodeTest, SpreadsABurstOverEqualPeersBeforeTheyReportTheirLoad) {
     NodeMeta meta = test::meta_of(number, "large");
     meta.parameters = 7'000'000'000;
     meta.slots = 1;
-    alive(name, number, test::signed_meta(name, number, meta));
+    alive(name, number, meta);
   };
   meet_large("cellar", 2);
   meet_large("shed", 3);

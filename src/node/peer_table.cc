@@ -75,7 +75,6 @@ void PeerTable::remove(NodeId peer) {
   found_by_name_.erase(found->second.name);
   found_.erase(found);
   backoffs_.erase(peer);
-  unable_.erase(peer);
 }
 
 std::optional<NodeId> PeerTable::find(std::string_view name) const {
@@ -159,15 +158,8 @@ std::size_t PeerTable::size() const {
   return named_->size() - self + found_.size();
 }
 
-bool PeerTable::may_get(NodeId peer, wire::Abilities needed) const {
-  if (!needed.any()) { return true; }
-  const std::optional<wire::Abilities>& announced = traits(peer).abilities;
-  return announced ? announced->covers(needed) : !unable_.contains(peer);
-}
-
 Duration PeerTable::failed(NodeId peer, Instant now) {
   MURMUR_ASSERT(!name(peer).empty());
-  unable_.erase(peer);
   Backoff& backoff = backoffs_.try_emplace(peer, kBackoffMin, kBackoffMax).first->second;
   // Several open calls to one peer fail together: that is one failure, not several.
   backoff.fail(now);

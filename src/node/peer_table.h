@@ -16,7 +16,6 @@
 #include "base/ids.h"
 #include "base/rng.h"
 #include "base/time.h"
-#include "node/wire/abilities.h"
 #include "node/wire/load.h"
 
 namespace murmur::node {
@@ -29,14 +28,14 @@ struct Identity {
 
 /// The known properties by which peers are chosen.
 struct PeerTraits {
-  std::string model;                              ///< model_key(); empty: not known
-  moa::Capacity capacity{};                       ///< in tokens per second
-  std::uint64_t parameters = 0;                   ///< of the model; 0: not known
-  double tokens_per_s = 0;                        ///< of one generation; 0: not known
-  std::uint32_t context_tokens = 0;               ///< 0: not known
-  std::optional<wire::Abilities> abilities = {};  ///< empty: it announces none
-  std::uint32_t slots = 0;                        ///< 0: not known
-  double prefill_tokens_per_s = 0;                ///< 0: not known
+  std::string model;                 ///< model_key(); empty: not known
+  moa::Capacity capacity{};          ///< in tokens per second
+  std::uint64_t parameters = 0;      ///< of the model; 0: not known
+  double tokens_per_s = 0;           ///< of one generation; 0: not known
+  std::uint32_t context_tokens = 0;  ///< 0: not known
+  bool is_member = false;           ///< gossip has found it; a peer named by hand may be any server
+  std::uint32_t slots = 0;          ///< 0: not known
+  double prefill_tokens_per_s = 0;  ///< 0: not known
   bool can_think = false;
   bool sees = false;
   bool lacks_tools = false;
@@ -117,13 +116,6 @@ class PeerTable {
   [[nodiscard]] std::vector<NodeId> all() const;
   [[nodiscard]] std::size_t size() const;
 
-  /// Returns whether a peer may get a request that needs these abilities. One that announces none
-  /// may, until it has shown that it lacks them.
-  [[nodiscard]] bool may_get(NodeId peer, wire::Abilities needed) const;
-  /// Records that a peer refused wire::kAbilityProbe. This holds until contact with it fails, since
-  /// it may come back with another version.
-  void lacks_abilities(NodeId peer) { unable_.insert(peer); }
-
   /// Records a failed contact. Returns how long the peer is excluded.
   Duration failed(NodeId peer, Instant now);
   /// Records that the peer answered.
@@ -147,7 +139,6 @@ class PeerTable {
   std::map<std::string, NodeId, std::less<>> found_by_name_;
   std::map<NodeId, PeerTraits> learned_;  // of named peers, from their answers
   std::map<NodeId, Backoff> backoffs_;    // of those whose last contact failed
-  std::set<NodeId> unable_;               // see lacks_abilities()
   NodeId last_id_;                        // the highest that was ever assigned
 };
 

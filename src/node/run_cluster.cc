@@ -71,12 +71,10 @@ std::vector<moa::Member> RunCluster::members() {
   const auto& documents = asker_.run.plan().documents;
   const bool needs_own_model =
       own_model().is_needed || (documents && asker_.run.plan().layers == 0);
-  wire::Abilities needed = wire::needed_for(asker_.run.sampling(), asker_.form);
-  if (documents) { needed.bits |= wire::Abilities::kForm | wire::Abilities::kFields; }
   std::erase_if(members, [&](const moa::Member& it) {
     const bool sees = it.own ? node_.engine.sees : node_.peers.traits(it.node).sees;
     if (asker_.run.plan().needs_sight && !sees) { return true; }
-    return !it.own && (needs_own_model || !node_.peers.may_get(it.node, needed));
+    return !it.own && needs_own_model;
   });
   // If no member takes tools, the one that is asked answers without them.
   const auto lacks_tools = [](const moa::Member& it) { return it.lacks_tools; };
@@ -113,12 +111,10 @@ std::vector<moa::Member> RunCluster::background_members() const {
 std::vector<NodeId> RunCluster::draw_peers(Rng& rng) const {
   const PeerTable& peers = node_.peers;
   const moa::Plan& plan = asker_.run.plan();
-  const wire::Abilities needed = wire::needed_for(asker_.run.sampling(), nullptr);
-  if (plan.choice == moa::PeerChoice::Uniform && !needed.any() && !plan.background) {
+  if (plan.choice == moa::PeerChoice::Uniform && !plan.background) {
     return peers.sample_up(now_, plan.fan_out, rng);
   }
   std::vector<Candidate> able = peers.up(now_);
-  std::erase_if(able, [&](const Candidate& peer) { return !peers.may_get(peer.id, needed); });
   if (plan.background) {
     std::erase_if(able, [&](const Candidate& peer) {
       return std::ranges::count(plan.background->members, peers.name(peer.id)) == 0;

@@ -11,8 +11,8 @@
 #include "cluster/gossip/datagram.h"
 #include "cluster/gossip/lzw.h"
 #include "cluster/gossip/messages.h"
-#include "cluster/gossip/serf_messages.h"
 #include "cluster/gossip/stream_reader.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/gossip/test_support.h"
 
 namespace murmur::gossip {
@@ -63,22 +63,6 @@ void check_there_and_back(const StreamMessage& message) {
   }
 }
 
-void serf_message(std::string_view bytes) {
-  const auto message = decode_serf_message(bytes);
-  if (!message) { return; }
-  std::string again;
-  if (const auto* query = std::get_if<Query>(&*message)) {
-    MURMUR_ASSERT(query->filters.size() <= kQueryFiltersMax);
-    MURMUR_ASSERT(query->timeout >= Duration::zero());
-    append_serf_message(*query, again);
-    MURMUR_ASSERT(decode_serf_message(again).has_value());
-    (void)decode_key_request(query->payload);
-  }
-  if (const auto* response = std::get_if<QueryResponse>(&*message)) {
-    (void)decode_key_response(response->payload);
-  }
-}
-
 void message(std::string_view bytes) {
   const auto decoded = decode_message(bytes);
   if (!decoded) { return; }
@@ -102,7 +86,6 @@ void datagram(std::string_view bytes) {
     MURMUR_ASSERT(still_alive || !is_alive);
     still_alive = is_alive;
     check_there_and_back(decoded);
-    if (const auto* user = std::get_if<User>(&decoded)) { serf_message(user->bytes); }
     if (const auto* alive = std::get_if<Alive>(&decoded)) { (void)decode_tags(alive->meta); }
   }
 }
@@ -175,13 +158,6 @@ void tags(std::string_view bytes) {
   if (again) { MURMUR_ASSERT(*decode_tags(*again) == *decoded); }
 }
 
-void serf_state(std::string_view bytes) {
-  (void)decode_user_state(bytes);
-  (void)decode_key_request(bytes);
-  const auto response = decode_key_response(bytes);
-  if (response) { MURMUR_ASSERT(response->keys.size() <= kListedKeysMax); }
-}
-
 }  // namespace
 }  // namespace murmur::gossip
 
@@ -191,8 +167,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // tests/fuzz/gossip_seeds.py depends on this order.
   constexpr Target kTargets[] = {
       gossip::datagram,       gossip::checked_datagram, gossip::message, gossip::plain_stream,
-      gossip::stream_message, gossip::sealed,           gossip::lzw,     gossip::tags,
-      gossip::serf_message,   gossip::serf_state};
+      gossip::stream_message, gossip::sealed,           gossip::lzw,     gossip::tags};
   if (size == 0) { return 0; }
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   kTargets[data[0] % std::size(kTargets)](bytes);

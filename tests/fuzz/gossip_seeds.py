@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 # The first byte of an input selects the decoder in gossip_fuzzer.cc.
-TARGETS = {"udp": (0, 1, 2, 8), "tcp": (3, 4, 5)}
+TARGETS = {"udp": (0, 1, 2), "tcp": (3, 4, 5)}
 
 
 def packets(text):
@@ -31,9 +31,6 @@ def seeds(transport, packet):
     if at >= 0:
         length = int.from_bytes(packet[at + 6:at + 8], "big")
         yield bytes([7]) + packet[at + 8:at + 8 + length]
-    at = packet.find(b"\x02\x86\xaaEventLTime")
-    if at >= 0:
-        yield bytes([9]) + packet[at:]
 
 
 def main():

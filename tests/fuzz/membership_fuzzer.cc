@@ -1,5 +1,5 @@
-// Feeds a stranger's messages to a member; the first byte selects the kind: a datagram, one of
-// Serf's messages, or a stream message. The member must not crash or hang, must keep its
+// Feeds a stranger's messages to a member; the first byte selects the kind: a datagram, a
+// note, or a stream message. The member must not crash or hang, must keep its
 // invariants, and may only order a limited number of actions.
 #include <array>
 #include <cstddef>
@@ -11,7 +11,6 @@
 #include "base/result.h"
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/membership.h"
 
 namespace murmur::membership {
@@ -34,17 +33,14 @@ class Credulous final : public Signatures {
   }
 };
 
-/// A member that knows two agents and a node that signs. It asks all for their keys, and runs for a
-/// few seconds after the input.
+/// A member that knows three others. It runs for a few seconds after the input.
 class Subject {
  public:
   Subject()
-      : core_({lan(), "me", endpoint(1), meta("me", 1), 5, 7, true, &signatures_}, pool_,
-              std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), {}, {}},
-                                         {3, "edge-b", endpoint(3), {}, {}},
-                                         {3, "pi", endpoint(4), meta("pi", 4), {}}}) {
-    tell(KeyListWanted{});
-  }
+      : core_({lan(), "me", endpoint(1), meta("me", 1), 5, 7, &signatures_}, pool_,
+              std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), meta("edge-a", 2), {}},
+                                         {3, "edge-b", endpoint(3), meta("edge-b", 3), {}},
+                                         {3, "pi", endpoint(4), meta("pi", 4), {}}}) {}
 
   void tell(const Input& input) {
     Effects out;
@@ -52,14 +48,8 @@ class Subject {
     core_.check_invariants();
     // One or two answers for each message of a datagram, and the actions of a deadline.
     MURMUR_ASSERT(out.actions.size() <= 2 * gossip::kMessagesMax);
-    for (const Action& action : out.actions) {
-      const auto* order = std::get_if<ChangeKeys>(&action);
-      if (order != nullptr) { changes_.push_back(*order); }
-    }
   }
   void live_on() {
-    for (const ChangeKeys& order : changes_) { tell(carry_out(order, ring_)); }
-    changes_.clear();
     for (int i = 0; i < 20; ++i) {
       now_ = std::max(now_, core_.next_deadline());
       tell(DeadlineReached{});
@@ -77,8 +67,6 @@ class Subject {
   Credulous signatures_;
   RecordPool pool_;
   Membership core_;
-  gossip::Keyring ring_;
-  std::vector<ChangeKeys> changes_;
   Instant now_;
 };
 
@@ -89,7 +77,7 @@ void datagram(std::string_view bytes) {
   subject.live_on();
 }
 
-void serf_message(std::string_view bytes) {
+void note(std::string_view bytes) {
   const std::vector<gossip::Message> one{gossip::User{bytes}};
   Subject subject;
   subject.tell(DatagramHeard{endpoint(2), one});
@@ -110,7 +98,7 @@ void visit(std::string_view bytes) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace membership = murmur::membership;
   using Target = void (*)(std::string_view);
-  constexpr Target kTargets[] = {membership::datagram, membership::serf_message, membership::visit};
+  constexpr Target kTargets[] = {membership::datagram, membership::note, membership::visit};
   if (size == 0) { return 0; }
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   kTargets[data[0] % std::size(kTargets)](bytes);

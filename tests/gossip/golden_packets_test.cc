@@ -10,8 +10,8 @@
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
 #include "cluster/gossip/lzw.h"
-#include "cluster/gossip/serf_messages.h"
 #include "cluster/gossip/stream_reader.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/gossip/test_support.h"
 #include "net/crypto/aes_gcm.h"
 
@@ -203,22 +203,6 @@ TEST(GoldenDatagrams, ContainTheAgentsState) {
   EXPECT_EQ(dead.from, "edge-a");
 }
 
-TEST(GoldenDatagrams, ContainSerfsMessages) {
-  DatagramDecoder decoder;
-  const auto serf = [&](std::string_view content) {
-    const auto user = std::get<User>(decoder.decode(golden_packet(content).bytes)[0]);
-    return decode_serf_message(user.bytes).value();
-  };
-  EXPECT_EQ(std::get<JoinIntent>(serf("hasCrc>user:serf1")).node, "edge-b");
-  const auto leave = std::get<LeaveIntent>(serf("hasCrc>user:serf0"));
-  EXPECT_EQ(leave.node, "edge-b");
-  EXPECT_EQ(leave.time, 2U);
-  EXPECT_FALSE(leave.prune);
-  const auto event = std::get<UserEvent>(serf("hasCrc>user:serf3"));
-  EXPECT_EQ(event.name, "hello");
-  EXPECT_EQ(event.payload, "abc");
-}
-
 TEST(GoldenStreams, AreReadByteByByteAndEncodedToIdenticalBytes) {
   crypto::AesGcm aead;
   std::size_t compared = 0;
@@ -235,7 +219,6 @@ TEST(GoldenStreams, AreReadByteByByteAndEncodedToIdenticalBytes) {
     EXPECT_TRUE(exchange.join);
     EXPECT_EQ(exchange.nodes.size(), 1U);
     EXPECT_EQ(exchange.refused, 0U);
-    EXPECT_EQ(decode_user_state(exchange.user_state).value(), (SerfClocks{1, 1, 1}));
     std::string again;
     append_stream_message(*message, again);
     EXPECT_EQ(again, packet.inflated.empty() ? packet.unsealed() : packet.inflated);
@@ -282,11 +265,6 @@ TEST(GoldenDatagrams, DamagedOnesCauseNoCrash) {
       const bool ends_in_text = has_word(packet, "user:serf0") || has_word(packet, "user:serf1") ||
                                 has_word(packet, "user:serf3");
       if (is_prefix && !ends_in_text) { EXPECT_LT(messages.size(), whole) << packet.content; }
-      for (const Message& message : messages) {
-        if (const auto* user = std::get_if<User>(&message)) {
-          (void)decode_serf_message(user->bytes);
-        }
-      }
     });
   }
 }

@@ -1,11 +1,9 @@
-// A member of a gossip cluster without a node, to test the protocol with Serf's agents:
+// A member of a gossip cluster without a node, to compare its gossip with Serf's:
 //
 //   bare_member NAME [ADDRESS:]PORT KEY [ADDRESS:]JOIN [TAG=VALUE ...]
 //
 // Without an IPv4 address it uses loopback. KEY is at least 32 hex digits, or "-"; JOIN is a port,
-// or "-". Prints a line for each event. Reads commands from stdin: "tags TAG=VALUE ...", "leave",
-// "members", "move PORT", "keys". RETRANSMIT_MULT in the environment replaces that
-// number of membership::Config.
+// or "-". Prints a line for each event. Reads commands from stdin: "tags TAG=VALUE ...", "members".
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -24,7 +22,7 @@
 #include <vector>
 
 #include "base/overloaded.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 #include "interop/gossip_member.h"
 
 namespace murmur {
@@ -56,15 +54,6 @@ const char* to_text(gossip::NodeState state) {
   return "";
 }
 
-/// Returns "keys list 3 of 3", then the failures, and the keys with the number of holders.
-std::string described(const membership::KeysListed& ended) {
-  std::string text =
-      "keys list " + std::to_string(ended.done) + " of " + std::to_string(ended.members);
-  for (const std::string& failure : ended.failures) { text += "; " + failure; }
-  for (const auto& [key, count] : ended.keys) { text += ' ' + key + '*' + std::to_string(count); }
-  return text;
-}
-
 /// Returns the member's name and tags.
 std::string described(const membership::Record& record) {
   std::string text = record.name;
@@ -90,7 +79,6 @@ std::string line_of(const membership::Notice& notice) {
           [](const membership::JoinFailed& it) {
             return "unreached " + to_string(it.through) + ' ' + it.reason;
           },
-          [](const membership::KeysListed& it) { return described(it); },
           [](const membership::Gone&) { return std::string("gone"); },
           // A bare member checks no signatures, so it has no opinion on names.
           [](const membership::NameRefused&) { return std::string(); },
@@ -146,7 +134,6 @@ class Program {
     if (arguments[2] != "-") {
       ring_.add(*gossip::Key::from_bytes(from_hex(arguments[2]))).value();
     }
-    member_.keep_keys_in(ring_);
     if (arguments[3] != "-") { seeds_ = {endpoint(arguments[3])}; }
   }
 
@@ -170,10 +157,6 @@ class Program {
     setup.incarnation = static_cast<std::uint32_t>(std::time(nullptr));
     // Members that start together should have different timings.
     setup.seed = std::random_device{}();
-    setup.keyed = arguments[2] != "-";
-    if (const char* const times = std::getenv("RETRANSMIT_MULT")) {
-      setup.config.retransmit_mult = static_cast<std::uint32_t>(std::stoi(times));
-    }
     return setup;
   }
 
@@ -208,13 +191,7 @@ class Program {
     std::istringstream words(order);
     std::string verb;
     words >> verb;
-    if (verb == "leave") { member_.tell(membership::LeaveWanted{}); }
     if (verb == "tags") { set_tags(words); }
-    std::string word;
-    if (verb == "move" && words >> word && listen(word)) {
-      member_.tell(membership::AddressChanged{endpoint(word)});
-    }
-    if (verb == "keys") { member_.tell(membership::KeyListWanted{}); }
     if (verb == "members") {
       for (const membership::Member& member : member_.core().members()) {
         std::cout << "member " << to_text(member.state) << ' ' << described(*member.record)

@@ -26,9 +26,6 @@ class GossipMember final : public GossipSink {
   /// Must be called before anything can be sent. `transport` must outlive the member, or be
   /// replaced by another one.
   void attach(GossipTransport& transport);
-  /// For a cluster with a key: applies key changes to `ring`, the transport's keyring. Call it
-  /// once.
-  void keep_keys_in(gossip::Keyring& ring) { ring_ = &ring; }
 
   /// May be called by a notice's observer: the input is then handled after the current step.
   void tell(const membership::Input& input);
@@ -44,8 +41,6 @@ class GossipMember final : public GossipSink {
  private:
   [[nodiscard]] Instant now() const;
   void step(const membership::Input& input);
-  template <class Order>
-  void perform(const Order& order);
   void arm_timer();
 
   std::chrono::steady_clock::time_point started_at_;
@@ -53,7 +48,6 @@ class GossipMember final : public GossipSink {
   membership::Membership core_;
   OnNotice on_notice_;
   GossipTransport* transport_ = nullptr;
-  gossip::Keyring* ring_ = nullptr;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = Instant::never();
   std::deque<membership::Input> inbox_;

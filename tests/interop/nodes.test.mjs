@@ -1,38 +1,37 @@
-// Murmur's nodes and Serf's agents in one cluster, and the traffic between nodes.
+// A cluster that a Serf agent watches, and the traffic between nodes.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { ask, eventually, gossipNode, run, scratch, script } from '../sdk/support/murmur.mjs';
-import { complaints, sees, skip, startAgent } from './ring.mjs';
+import { promisify } from 'node:util';
+import { ask, eventually, freePort, gossipNode, scratch, script } from '../sdk/support/murmur.mjs';
 
 const open = (text) => [{ answer: `${text}, which is an answer that is open and long` }];
 const names = ['attic', 'cellar', 'desk', 'pi'];
 const slow = 40_000;
+const serf = process.env.MURMUR_SERF;
+const skip = serf ? false : 'MURMUR_SERF names no serf agent (scripts/test fetches one)';
 
 const view = async (node) => (await fetch(`${node.url}/murmur/peers`)).json();
-/** Returns who is alive. A Murmur node counts once its model is known: then it can be asked. */
+/** Returns who is alive. A node counts once its model is known: then it can be asked. */
 const alive = async (node) =>
   (await view(node)).members
-    .filter((m) => m.state === 'alive' && (m.model || !m.murmur))
+    .filter((m) => m.state === 'alive' && m.model)
     .map((m) => m.name);
 const gossipPort = async (node) => {
   const { self, members } = await view(node);
   return Number(members.find(({ name }) => name === self).address.split(':')[1]);
 };
 
-/** Creates a data folder with a given key, which Serf's agents get too. */
+/** Creates a data folder with a given key, which Serf's agent gets too. */
 function folderWith(t, key) {
   const data = join(scratch(t), 'data');
   mkdirSync(data, { mode: 0o700 });
-  if (key) {
-    writeFileSync(join(data, 'keyring.json'), JSON.stringify([key.toString('base64')]), {
-      mode: 0o600,
-    });
-  }
+  const keys = JSON.stringify([key.toString('base64')]);
+  writeFileSync(join(data, 'keyring.json'), keys, { mode: 0o600 });
   return data;
 }
 
@@ -40,65 +39,32 @@ async function startNodes(t, key) {
   const nodes = [];
   for (const name of names) {
     const seeds = nodes[0] ? ['--join-at', `127.0.0.1:${await gossipPort(nodes[0])}`] : [];
-    const more = [...seeds, ...(key ? [] : ['--no-key'])];
     const source = ['--script', script(t, `model-${name}`, open(name))];
-    nodes.push(await gossipNode(t, name, ['serve'], [...source, ...more], folderWith(t, key)));
+    nodes.push(await gossipNode(t, name, ['serve'], [...source, ...seeds], folderWith(t, key)));
   }
   return nodes;
 }
 
-/** Lets a node join and leave. From then on, views have a field that agents do not know. */
-async function giveUpAName(t, key, seed) {
-  const flags = ['--join-at', `127.0.0.1:${await gossipPort(seed)}`, ...(key ? [] : ['--no-key'])];
-  const source = ['--script', script(t, 'model-guest', open('guest'))];
-  const guest = await gossipNode(t, 'guest', ['serve'], [...source, ...flags], folderWith(t, key));
-  await eventually(async () => (await alive(guest)).includes(seed.name), 'a guest joins', slow);
-  await run(['leave', '--node', guest.url]);
-  await eventually(() => /guest has given up its name/.test(seed.log.join('')), 'it leaves', slow);
-}
-
-for (const key of [randomBytes(32), undefined]) {
-  const how = key ? 'with a key' : 'without a key';
-
-  test(`four nodes and two Serf agents see each other, ${how}`, { skip }, async (t) => {
-    const nodes = await startNodes(t, key);
-    const port = await gossipPort(nodes[0]);
-    await giveUpAName(t, key, nodes[0]);
-    const agents = [
-      await startAgent(t, 'agent-1', { key, joins: port }),
-      await startAgent(t, 'agent-2', { key, joins: port }),
-    ];
-    const everybody = [...names, 'agent-1', 'agent-2'].sort();
-    for (const node of nodes) {
-      const all = async () => (await alive(node)).sort().join() === everybody.join();
-      await eventually(all, `${node.name} sees all six`, slow);
-    }
-    for (const agent of agents) {
-      for (const name of everybody) await sees(agent, name, 'alive');
-      const tagsOfCellar = async () => (await agent.members()).cellar.tags;
-      const knowsModel = async () => (await tagsOfCellar()).m === 'model-cellar';
-      await eventually(knowsModel, `${agent.name} knows the model of cellar`, slow);
-      const tags = await tagsOfCellar();
-      assert.equal(tags.app, 'murmur');
-      assert.match(tags.u, /^https:/);
-    }
-    const answer = await nodes[0].client.chat.completions.create(
-      ask('Why?', { murmur: { fan_out: 10, trace: true } }),
-    );
-    const asked = answer.murmur.layers[0].proposals.map(({ node, outcome }) => [node, outcome]);
-    assert.deepEqual(asked.sort(), names.map((name) => [name, 'done']), 'agents are not asked');
-
-    await nodes[3].stop();
-    for (const agent of agents) await sees(agent, 'pi', 'left');
-    nodes[2].signal('SIGKILL');
-    for (const agent of agents) await sees(agent, 'desk', 'failed');
-    agents[1].child.kill('SIGKILL');
-    const gone = async () =>
-      (await view(nodes[0])).members.find(({ name }) => name === 'agent-2')?.state === 'dead';
-    await eventually(gone, 'attic notices that an agent died', slow);
-    assert.deepEqual(complaints(agents[0]).filter((line) => !/refused/.test(line)), []);
-  });
-}
+test('a Serf agent with the key can watch a cluster, but is no member', { skip }, async (t) => {
+  const key = randomBytes(32);
+  const nodes = await startNodes(t, key);
+  await eventually(async () => (await alive(nodes[0])).length === names.length, 'all meet', slow);
+  const rpc = `-rpc-addr=127.0.0.1:${await freePort()}`;
+  const flags = [`-bind=127.0.0.1:${await freePort()}`, `-encrypt=${key.toString('base64')}`];
+  flags.push('-node=agent', `-join=127.0.0.1:${await gossipPort(nodes[0])}`);
+  const agent = spawn(serf, ['agent', rpc, ...flags], { stdio: 'ignore' });
+  t.after(() => agent.kill('SIGKILL'));
+  const sees = (name, status) => async () => {
+    const listing = promisify(execFile)(serf, ['members', rpc, '-format=json']);
+    const { members } = JSON.parse((await listing.catch(() => ({ stdout: '{}' }))).stdout);
+    const it = members?.find((member) => member.name === name);
+    return it?.status === status && it.tags.m === `model-${name}`;
+  };
+  for (const name of names) await eventually(sees(name, 'alive'), `it sees ${name}`, slow);
+  assert.deepEqual((await view(nodes[0])).members.map(({ name }) => name), names);
+  nodes[2].signal('SIGKILL');
+  await eventually(sees('desk', 'failed'), 'it sees a failure', 2 * slow);
+});
 
 const notAllowed = 77; // the exit code of capture.py
 const lostSome = 75;

@@ -9,7 +9,6 @@
 #include "api/json/json_members.h"
 #include "api/json/json_reader.h"
 #include "api/json/json_writer.h"
-#include "node/wire/abilities.h"
 
 namespace murmur::openai {
 namespace {
@@ -161,12 +160,8 @@ std::string proposal_body(const wire::Propose& propose) {
   if (propose.sampling.is_default_temperature) { out.member(kDefaultTemperatureField, true); }
   if (propose.sampling.truncates) { out.member("truncation", "auto"); }
   if (propose.form) { out.raw_members(propose.form->fields); }
-  const bool has_proposals = propose.prompt.proposals && !propose.prompt.proposals->empty();
-  const bool needs_ability = wire::needed_for(propose.sampling, propose.form).any();
-  if (has_proposals || needs_ability) {
-    out.key("murmur").begin_object();
-    if (has_proposals) { MemberWriter{out}("proposals", *propose.prompt.proposals); }
-    if (needs_ability) { out.member(wire::kAbilityProbe, false); }
+  if (propose.prompt.proposals && !propose.prompt.proposals->empty()) {
+    MemberWriter{out.key("murmur").begin_object()}("proposals", *propose.prompt.proposals);
     out.end_object();
   }
   out.end_object();

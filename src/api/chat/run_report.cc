@@ -137,15 +137,10 @@ std::vector<Field> first_items(const Field& list, std::size_t count_max) {
   return items;
 }
 
-/// An older node reports only the last aggregation, which is always its own.
 std::vector<GenerationReport> read_aggregations(const Field& murmur) {
   std::vector<GenerationReport> aggregations;
   for (const Field& aggregation : first_items(murmur["aggregations"], kProposalsShownMax)) {
     aggregations.push_back(read_generation(aggregation));
-  }
-  if (aggregations.empty() && murmur["aggregation"].is_object()) {
-    aggregations.push_back(read_generation(murmur["aggregation"]));
-    aggregations.back().own = true;
   }
   return aggregations;
 }

@@ -128,8 +128,6 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
     {"endless_thoughts", "its thoughts did not end"},
     {"nobody_could_write", "no member could write it"},
     {"peer_refused", "{failure}: {cause}"},
-    {"peer_too_old", "its Murmur is too old for tools, formats and further sampler settings; "
-                     "upgrade it"},
     {"peer_unreachable", "nobody in the cluster can reach it"},
     {"peer_left", "it left the cluster"},
     {"peer_moved", "it moved"},

@@ -114,8 +114,6 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"removal_under_way", "another member is being removed"},
     {"removal_of_self", "this is the device itself: murmur leave takes it out"},
     {"no_such_member", "the cluster has no member {node}; murmur peers lists the names"},
-    {"member_not_murmur", "{node} is not a Murmur node, so it cannot get the new key secretly; "
-                          "stop it first"},
     {"key_not_delivered", "nothing was changed, because a member cannot get the new key: {cause}; "
                           "switch that device off or mend it, then try again"},
 
@@ -127,8 +125,6 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
     {"name_taken", "the member {node} has this name already; choose another one"},
     {"member_ambiguous", "several members are called {name}; name one of {members}"},
     {"rename_member_away", "{node} cannot be reached; rename it when it is back"},
-    {"rename_member_too_old", "{node} runs a version of Murmur that cannot be renamed; upgrade it"},
-    {"rename_member_unsigned", "{node} is not a Murmur node with a signed record"},
     {"rename_unconfirmed", "{node} did not confirm its new name: {cause}"},
     {"phone_link_stays", "the link is closed, but would work again after a restart: cannot remove "
                          "{path}: {cause}"},

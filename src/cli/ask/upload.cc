@@ -36,11 +36,7 @@ struct UploadFailure {
 };
 
 UploadFailure upload_refusal(const net::HttpResponse& response, const AttachedFile& file) {
-  constexpr unsigned kNoSuchRoute = 404;
   constexpr std::array<unsigned, 4> kAboutFile{400, 413, 415, 422};
-  if (response.status == kNoSuchRoute) {
-    return {{"this node takes no files; upgrade it, and start it again"}};
-  }
   const std::string message = refusal_text(response);
   const bool is_named = message.find(file.name) != std::string::npos;
   return {{is_named ? message : file.name + ": " + message},
@@ -85,12 +81,6 @@ std::string receipt_line(const AttachedFile& file, const Receipt& receipt) {
   line += counted(receipt.parts, "part");
   for (const std::string& note : receipt.notes) { line += "; " + note; }
   return one_line(line);
-}
-
-/// Returns whether a node of an earlier version has refused an option for long messages.
-bool lacks_reading(const AskFailure& failure, const Question& question) {
-  return question.files.empty() && failure.code != "context_length_exceeded" &&
-         (failure.param == "murmur.sources" || failure.param == "murmur.long_input");
 }
 
 /// Waits while the node gets its model, and shows how far it is. Returns whether to ask again.
@@ -154,11 +144,6 @@ Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& nod
     answer = attempt();
   }
   if (answer) { return answer; }
-  if (lacks_reading(answer.error(), question)) {
-    question.sources_apart = false;
-    question.long_input.clear();
-    return attempt();
-  }
   if (answer.error().code != "document_not_found") { return answer; }
   for (AttachedFile& file : question.files) {
     if (!file.path.starts_with(kLibraryScheme)) { file.id.clear(); }

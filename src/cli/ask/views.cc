@@ -205,8 +205,8 @@ std::string omitted_line(const openai::RunReport& report) {
 std::string mishaps(const std::vector<openai::GenerationReport>& generations) {
   std::string lines;
   for (const openai::GenerationReport& it : generations) {
-    // The summary says if the answer was cut. An older node gives an aggregation no outcome.
-    const bool is_told = it.layer == 0 && (it.outcome.empty() || it.outcome == "cut");
+    // The summary says if the answer was cut.
+    const bool is_told = it.layer == 0 && it.outcome == "cut";
     if (it.outcome == "done" || is_told) { continue; }
     const std::string step = it.layer == 0 ? it.job_class : "layer " + std::to_string(it.layer);
     const std::string why = it.detail.empty() ? "" : ", " + it.detail;

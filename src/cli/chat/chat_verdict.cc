@@ -25,9 +25,7 @@ void ChatSession::judge(bool is_right) {
   if (response->status == 200) {
     return note(is_right ? "noted: the last answer was right" : "noted: the last answer was wrong");
   }
-  const bool lacks_route = error_member(response->body, "code") == "not_found";
-  fail(lacks_route ? "this node's Murmur is too old for verdicts; upgrade it"
-                   : refusal_text(*response));
+  fail(refusal_text(*response));
 }
 
 }  // namespace murmur::cli

@@ -21,8 +21,6 @@
 namespace murmur::cli {
 namespace {
 
-constexpr std::size_t kUnlimited = 10'000;
-
 std::string of(std::size_t some, std::size_t all) {
   return std::to_string(some) + " of " + std::to_string(all);
 }
@@ -36,15 +34,11 @@ std::string indented(const std::vector<std::string>& failures) {
 }  // namespace
 
 std::string listing_text(const http::KeyListing& listing) {
-  Table table({{"", Table::Align::Left}, {"key"}, {"held by"}});
+  std::string text;
   for (const http::KeyListing::Key& key : listing.keys) {
-    table.add({key.primary ? "*" : "", key.fingerprint, of(key.holders, listing.members)});
+    text += (key.primary ? "* " : "  ") + one_line(key.fingerprint) + "\n";
   }
-  std::string text = table.render(kUnlimited);
-  if (listing.answered < listing.members) {
-    text += of(listing.answered, listing.members) + " members answered\n";
-  }
-  return text + indented(listing.failures);
+  return text;
 }
 
 std::string rotation_text(const http::KeyRotation& rotation) {
@@ -121,7 +115,7 @@ Result<gossip::JoinToken> new_token(const http::ClusterView& view, const std::st
   gossip::JoinToken token{keyring->primary(), {}};
   if (!is_offline(*self, data_folder)) { add_seed(*self, token); }
   for (const http::PeerView& peer : view.members) {
-    if (!peer.is_self && peer.is_murmur && peer.state == "alive") { add_seed(peer, token); }
+    if (!peer.is_self && peer.state == "alive") { add_seed(peer, token); }
   }
   return token;
 }
@@ -154,7 +148,7 @@ Result<KeysOptions, Stop> parse_keys(const CommandLine& line) {
   KeysOptions keys;
   Options options(
       {"keys",
-       "list shows which keys the members of the cluster hold, by fingerprint.\n"
+       "list shows the fingerprint of the cluster's key, which all members share.\n"
        "rotate gives every member a new key, which the old one does not reveal. Old join\n"
        "tokens then no longer work. To shut out a member, use murmur remove.\n"
        "token prints a join token with the current key.",

@@ -14,13 +14,8 @@ namespace {
 
 using http::KeyRotation;
 
-TEST(KeysText, ListsTheHoldersOfEachKey) {
-  EXPECT_EQ(listing_text({3, 2, {{"5f0a", true, 2}, {"77aa", false, 1}}, {"cellar: no answer"}}),
-            "   key   held by\n"
-            "*  5f0a  2 of 3\n"
-            "   77aa  1 of 3\n"
-            "2 of 3 members answered\n"
-            "  cellar: no answer\n");
+TEST(KeysText, MarksTheKeyInUse) {
+  EXPECT_EQ(listing_text({{{"5f0a", true}, {"77aa", false}}}), "* 5f0a\n  77aa\n");
 }
 
 TEST(KeysText, AChangeIsReportedStepByStep) {
@@ -71,10 +66,8 @@ class NewToken : public testing::Test {
   }
 
   void add(std::string name, std::string address, std::string state) {
-    view_.members.push_back({.name = std::move(name),
-                             .address = std::move(address),
-                             .state = std::move(state),
-                             .is_murmur = true});
+    view_.members.push_back(
+        {.name = std::move(name), .address = std::move(address), .state = std::move(state)});
   }
   [[nodiscard]] std::string refusal() const {
     const auto token = new_token(view_, folder_->path());

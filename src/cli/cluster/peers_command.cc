@@ -61,9 +61,7 @@ std::string state_cell_for_people(const PeerView& peer) {
 }
 
 std::string model_cell(const PeerView& peer) {
-  if (!peer.is_murmur) { return "(Serf agent)"; }
-  const std::string model = peer.model.empty() ? "-" : peer.model + (peer.on_gpu ? " on GPU" : "");
-  return peer.trusted ? model : model + " (unsigned)";
+  return peer.model.empty() ? "-" : peer.model + (peer.on_gpu ? " on GPU" : "");
 }
 
 /// Says in words that a member has no model. Programs get a dash, which keeps their fields apart.
@@ -87,7 +85,6 @@ std::string rho_cell(const PeerView& peer) {
 
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
-/// A node of an earlier version tells no display names.
 std::string display_name_cell(const PeerView& peer) {
   return peer.display_name.empty() ? peer.name : peer.display_name;
 }

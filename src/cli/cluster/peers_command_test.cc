@@ -14,8 +14,6 @@ PeerView member(std::string name, std::string state = "alive") {
   return {.name = std::move(name),
           .address = "10.0.0.8:7946",
           .state = std::move(state),
-          .is_murmur = true,
-          .trusted = true,
           .model = "qwen3-0.6b",
           .decode_tokens_per_s = 31,
           .skills = {{"numbers", 0.82, 31}, {"facts", 0.5, 4}},
@@ -55,10 +53,11 @@ TEST(PeersTable, SaysWhoLendsToWhomAndWhereAModelStands) {
   const std::string text = joined(peers_lines(view, {}));
   EXPECT_NE(text.find("(no model)"), std::string::npos);
   EXPECT_NE(text.find("(lacks memory)"), std::string::npos);
-  EXPECT_TRUE(text.ends_with("qwen3-0.6b of desk stands on desk (20 layers), Kitchen (1 layer)\n"
-                             "the model of tv waits for 300.0 MB more memory\n"
-                             "Kitchen lends 900.0 MB to desk for 1 layer\n"
-                             "tv offers 500.0 MB of memory\n"))
+  EXPECT_TRUE(
+      text.ends_with("qwen3-0.6b of desk stands on desk (20 layers), Kitchen (1 layer)\n"
+                     "the model of tv waits for 300.0 MB more memory\n"
+                     "Kitchen lends 900.0 MB to desk for 1 layer\n"
+                     "tv offers 500.0 MB of memory\n"))
       << text;
 }
 
@@ -72,7 +71,7 @@ TEST(PeersTable, ShowsThisNodeThenLivingMembersThenTheOthers) {
       "*  zoo     10.0.0.8:7946  ● alive    qwen3-0.6b          31  numbers 82%      3  0.31       "
       " "
       "-          -\n"
-      "   agent   10.0.0.9:7946  ● alive    (Serf agent)         -  -                -     -       "
+      "   agent   10.0.0.9:7946  ● alive    (no model)           -  -                -     -       "
       " "
       "-          -\n"
       "   cellar  10.0.0.8:7946  ◐ suspect  qwen3-0.6b          31  numbers 82%      3  0.31  0.42 "
@@ -89,13 +88,6 @@ TEST(PeersTable, NamesTheVersionsOfLivingMembersIfTheyDiffer) {
   view.members[3].version = "0.1.0";
   EXPECT_TRUE(joined(peers_lines(view, {}))
                   .ends_with("\nversion 0.1.0: cellar\nversion 0.2.0+g1a2b3c4: zoo\n"));
-}
-
-TEST(PeersTable, ARecordWithoutASignatureIsMarked) {
-  ClusterView view = cluster();
-  view.members[3].trusted = false;
-  EXPECT_NE(joined(peers_lines(view, {.columns = 120})).find("qwen3-0.6b (unsigned)"),
-            std::string::npos);
 }
 
 TEST(PeersTable, SaysWhyAMemberIsPassedOver) {

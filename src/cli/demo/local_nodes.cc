@@ -87,7 +87,7 @@ constexpr Duration kLookAgain = std::chrono::milliseconds(20);
 bool knows_all(const std::string& json, std::size_t nodes) {
   const auto view = http::read_cluster(json);
   return view && std::count_if(view->members.begin(), view->members.end(), [](const auto& member) {
-                   return member.state == "alive" && member.trusted && !member.model.empty();
+                   return member.state == "alive" && !member.model.empty();
                  }) == static_cast<std::ptrdiff_t>(nodes);
 }
 

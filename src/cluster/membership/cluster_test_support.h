@@ -15,7 +15,7 @@
 #include "base/hash.h"
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/membership/membership.h"
 
 namespace murmur::membership {
@@ -46,10 +46,8 @@ class Cluster {
                   Signatures* signatures = nullptr, NameBook names = {}) {
     const std::size_t i = nodes_.size();
     if (name.empty()) { name = "node-" + std::to_string(i + 1); }
-    Setup setup{config_, name,       where,           meta, incarnation, rng_.next(),
-                keyed,   signatures, std::move(names)};
-    nodes_.push_back({name, std::make_unique<Membership>(setup, pool_), where, now_, {}});
-    if (keyed) { nodes_[i].ring.add(*gossip::Key::from_bytes(kFirstKey)).value(); }
+    Setup setup{config_, name, where, meta, incarnation, rng_.next(), signatures, std::move(names)};
+    nodes_.push_back({name, std::make_unique<Membership>(setup, pool_), where, now_});
     by_endpoint_[where] = i;
     return i;
   }
@@ -103,10 +101,6 @@ class Cluster {
   // For nodes that are added from now on.
   std::string meta = "meta";
   std::uint32_t incarnation = 1;
-  bool keyed = false;  ///< each has a ring of one key, kFirstKey
-
-  static constexpr std::string_view kFirstKey = "the first key...";
-  [[nodiscard]] gossip::Keyring& ring(std::size_t node) { return nodes_[node].ring; }
 
   void tell(std::size_t node, const Input& input) {
     Effects out;
@@ -160,7 +154,6 @@ class Cluster {
     std::unique_ptr<Membership> core;
     gossip::Endpoint where;
     Instant born;
-    gossip::Keyring ring;
     bool dead = false;
     bool paused = false;
     std::vector<Event> waiting;  // what came while it was paused
@@ -259,12 +252,6 @@ class Cluster {
         tell(caller, CallAnswered{call, *gossip::decode_stream_message(bytes)});
       });
     });
-  }
-
-  void perform(std::size_t node, ChangeKeys& order) {
-    const KeysChanged outcome = carry_out(order, nodes_[node].ring);
-    later(1us,
-          [this, node, outcome] { arrive(node, [this, node, outcome] { tell(node, outcome); }); });
   }
 
   Config config_;

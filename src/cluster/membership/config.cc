@@ -66,10 +66,6 @@ std::uint32_t retransmit_limit(const Config& config, std::size_t members) {
   return config.retransmit_mult * decades(members);
 }
 
-Duration query_timeout(const Config& config, std::size_t members) {
-  return config.gossip_interval * config.query_timeout_mult * decades(members);
-}
-
 Duration suspicion_min(const Config& config, std::size_t members) {
   const double n = std::max(1.0, static_cast<double>(members));
   const std::int64_t scale = thousandths(std::max(1.0, std::log10(n)));

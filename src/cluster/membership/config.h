@@ -52,10 +52,6 @@ struct Config {
   /// taken for dead, and can refute it.
   Duration gossip_to_the_dead = std::chrono::seconds(30);
 
-  /// A query to all members waits gossip_interval * this * ceil(log10(n + 1)) for answers (Serf's
-  /// QueryTimeoutMult): 3.2 s up to 9 members. Less: answers are missed if packets are lost.
-  std::uint32_t query_timeout_mult = 16;
-
   // Whole views, over streams: repairs what rumours missed.
 
   /// For up to 32 members; with more, it is ceil(log2(n) - 5) + 1 times as long. Traffic: n records
@@ -88,8 +84,6 @@ struct Config {
 
 /// Returns in how many packets a node sends each rumour. `members`: entries in its view.
 [[nodiscard]] std::uint32_t retransmit_limit(const Config& config, std::size_t members);
-/// Returns how long a query to all members waits for answers. `members`: those that are present.
-[[nodiscard]] Duration query_timeout(const Config& config, std::size_t members);
 /// Returns how long a suspect has to refute if enough others suspect it too.
 [[nodiscard]] Duration suspicion_min(const Config& config, std::size_t members);
 /// Returns how long a suspect has to refute if nobody else suspects it.

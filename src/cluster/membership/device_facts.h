@@ -30,11 +30,6 @@ enum class NameFault { TooLong, NotPrintable };
 /// seen. Joiners, which Persian and emoji need, may stand beside other characters.
 [[nodiscard]] Result<std::string, NameFault> to_display_name(std::string_view text);
 
-/// The feature that says that a node accepts bulk connections.
-inline constexpr std::string_view kAcceptsBulk = "bulk";
-/// The feature that says that a node knows the service `read`.
-inline constexpr std::string_view kReadsTogether = "rd";
-
 /// The layers that a member holds of another member's model.
 struct LeaseFacts {
   static constexpr std::size_t kHeadDigits = 8;
@@ -47,7 +42,7 @@ struct LeaseFacts {
 };
 
 /// The memory that a member lends. Sizes are announced in whole MiB, and the speed in steps of
-/// 10 MB/s. A member of an earlier version lends nothing.
+/// 10 MB/s.
 struct LendingFacts {
   bool lends = false;             ///< its owner has switched lending on
   std::uint64_t offer_bytes = 0;  ///< on offer now; during a lease, only to its head, in its place

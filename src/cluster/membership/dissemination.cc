@@ -24,12 +24,10 @@ std::string Dissemination::packet(std::string_view first, Checksum checksum) {
   gossip::DatagramBuilder builder(view_.config.datagram_bytes - kSealingBytes, checksum);
   if (!first.empty() && !builder.add(first)) { return std::string(first); }
   const std::uint32_t limit = retransmit_limit(view_.config, view_.table.size());
-  for (RumourQueue* queue : {&rumours_, &own_words_, &serf_relay_.waiting()}) {
-    queue->begin_packet();
-    for (;;) {
-      const std::string rumour = queue->take(builder.room(), limit);
-      if (rumour.empty() || !builder.add(rumour)) { break; }
-    }
+  rumours_.begin_packet();
+  for (;;) {
+    const std::string rumour = rumours_.take(builder.room(), limit);
+    if (rumour.empty() || !builder.add(rumour)) { break; }
   }
   std::string bytes;
   if (builder.parts() > 0) { builder.finish(bytes); }
@@ -56,7 +54,7 @@ void Dissemination::send_together(const Member& to, const std::vector<gossip::Me
 }
 
 void Dissemination::schedule(Instant now) {
-  if (next_at_ != Instant::never() || !has_news()) { return; }
+  if (next_at_ != Instant::never() || rumours_.empty()) { return; }
   next_at_ = std::max(now, not_before_);
 }
 
@@ -66,7 +64,7 @@ void Dissemination::gossip_if_due(Instant now, Effects& out) {
   // they must get out of step: otherwise further news would wait a whole interval at each of them.
   const bool was_pause = next_at_ > not_before_;
   next_at_ = Instant::never();
-  if (!has_news()) { return; }
+  if (rumours_.empty()) { return; }
   const Duration interval = view_.config.gossip_interval;
   not_before_ = now + (was_pause ? view_.part_of(interval) : interval);
   const auto listens = [this, now](const Member& member) {

@@ -10,7 +10,6 @@
 #include "cluster/gossip/messages.h"
 #include "cluster/membership/events.h"
 #include "cluster/membership/rumour_queue.h"
-#include "cluster/membership/serf_relay.h"
 #include "cluster/membership/view.h"
 
 namespace murmur::membership {
@@ -20,20 +19,12 @@ namespace murmur::membership {
 /// interval.
 class Dissemination {
  public:
-  /// Both arguments must outlive it.
-  Dissemination(View& view, SerfRelay& serf_relay) : view_(view), serf_relay_(serf_relay) {}
-
-  /// Returns the most bytes that a message may have to fit into every packet.
-  [[nodiscard]] static std::size_t message_bytes_max(const Config& config) {
-    return config.datagram_bytes - kSealingBytes - kChecksumBytes;
-  }
+  /// `view` must outlive it.
+  explicit Dissemination(View& view) : view_(view) {}
 
   /// The queue of news about members.
   [[nodiscard]] RumourQueue& rumours() { return rumours_; }
   [[nodiscard]] const RumourQueue& rumours() const { return rumours_; }
-  /// The queue of this node's messages to Serf's agents. They are sent if news of members leaves
-  /// room.
-  [[nodiscard]] RumourQueue& own_words() { return own_words_; }
 
   /// Sends a message to a member, with as many rumours as fit.
   void send(const Member& to, const gossip::Message& message, Effects& out);
@@ -53,20 +44,14 @@ class Dissemination {
  private:
   // The most bytes that encryption adds to a datagram.
   static constexpr std::size_t kSealingBytes = 45;
-  static constexpr std::size_t kChecksumBytes = 5;
 
-  [[nodiscard]] bool has_news() const {
-    return !rumours_.empty() || !own_words_.empty() || !serf_relay_.waiting().empty();
-  }
   /// Returns a packet of `first` (may be empty) and as many rumours as fit; empty if there is
   /// nothing.
   [[nodiscard]] std::string packet(std::string_view first,
                                    gossip::DatagramBuilder::Checksum checksum);
 
   View& view_;
-  SerfRelay& serf_relay_;
   RumourQueue rumours_;
-  RumourQueue own_words_;
   Instant next_at_ = Instant::never();  // never() while there is no news
   Instant not_before_;
 };

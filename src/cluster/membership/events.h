@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -67,22 +66,6 @@ struct LoadChanged {
 struct AddressChanged {
   gossip::Endpoint endpoint;
 };
-/// A change of the cluster's keys, as Serf has them.
-enum class KeyChange : std::uint8_t { Install, Use, Remove, List };
-/// A change that the driver has to carry out.
-using KeyRequestId = StrongId<struct KeyRequestTag>;
-
-/// All members, including this one, have to tell their keys. One KeysListed follows. It comes at
-/// once if the request is refused, for example because another one is running.
-struct KeyListWanted {};
-/// The result of a ChangeKeys: exactly one for each.
-struct KeysChanged {
-  KeyRequestId request;
-  bool done = false;
-  std::string message;            ///< why not
-  std::vector<std::string> keys;  ///< of a List: the bytes of each, the primary first
-  std::string primary;            ///< of a List
-};
 /// The node has to stop, and the others have to know that it leaves on purpose. Gone follows.
 struct LeaveWanted {
   bool gives_up_name = false;  ///< it leaves the cluster, and does not just stop
@@ -108,10 +91,9 @@ struct DeviceAdmitted {
 /// next_deadline() has come.
 struct DeadlineReached {};
 
-using Input =
-    std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted, MetaChanged,
-                 LoadChanged, AddressChanged, KeyListWanted, KeysChanged, LeaveWanted,
-                 MemberRemoved, AddressLeft, DeviceAdmitted, DeadlineReached>;
+using Input = std::variant<DatagramHeard, VisitHeard, CallAnswered, CallFailed, JoinWanted,
+                           MetaChanged, LoadChanged, AddressChanged, LeaveWanted, MemberRemoved,
+                           AddressLeft, DeviceAdmitted, DeadlineReached>;
 
 // The output of a member: orders for the driver, and news for observers.
 
@@ -137,15 +119,7 @@ struct ReplyToVisit {
   std::string bytes;
 };
 
-/// Changes the node's keyring and saves it. KeysChanged follows. `key` has the length of a key, or
-/// is empty for a List.
-struct ChangeKeys {
-  KeyRequestId request;
-  KeyChange change;
-  std::string key;
-};
-
-using Action = std::variant<SendDatagram, Call, DropCall, ReplyToVisit, ChangeKeys>;
+using Action = std::variant<SendDatagram, Call, DropCall, ReplyToVisit>;
 
 /// A member came, changed or went.
 struct MemberChanged {
@@ -199,21 +173,11 @@ struct JoinFailed {
   gossip::Endpoint through;
   std::string reason;
 };
-/// The list of keys that this node asked of all members is complete, or the time is up.
-/// If `members` is 0, it was refused at once, and the only failure says why.
-struct KeysListed {
-  std::size_t members = 0;
-  std::size_t answered = 0;
-  std::size_t done = 0;
-  std::vector<std::string> failures;  ///< "name: why"; those that did not answer are not among them
-  std::map<std::string, std::size_t> keys;  ///< in base64, and how many members have it
-};
 /// The others have been told; the node may stop.
 struct Gone {};
 
-using Notice =
-    std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate, Joined,
-                 JoinFailed, KeysListed, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
+using Notice = std::variant<MemberChanged, NameConflict, SelfRefuted, ProbeAnswered, ProbeLate,
+                            Joined, JoinFailed, Gone, NameRefused, OwnNameRefused, NameHandedOver>;
 
 /// Everything that one step orders and reports.
 struct Effects {

@@ -33,11 +33,9 @@ bool Membership::speaks_our_protocol(const gossip::Versions& theirs) {
 
 Membership::Membership(Setup setup, RecordPool& pool, std::span<const gossip::Alive> known)
     : view_(setup.config, std::move(setup.name), pool, setup.seed, setup.signatures),
-      serf_relay_(Dissemination::message_bytes_max(view_.config)),
-      dissemination_(view_, serf_relay_),
-      presence_(view_, dissemination_, serf_relay_),
+      dissemination_(view_),
+      presence_(view_, dissemination_),
       guard_(view_, dissemination_, std::move(setup.names)),
-      queries_(view_, dissemination_, serf_relay_, setup.keyed),
       detector_(view_, dissemination_, suspicions_, streams_) {
   MURMUR_ASSERT(setup.incarnation > 0);
   MemberTable& table = view_.table;
@@ -151,14 +149,6 @@ void Membership::on(Instant now, const AddressChanged& input, Effects& out) {
   drop_exchanges("this node's address changed", out);
 }
 
-void Membership::on(Instant now, const KeyListWanted& /*input*/, Effects& out) {
-  queries_.ask(now, out);
-}
-
-void Membership::on(Instant now, const KeysChanged& input, Effects& out) {
-  queries_.handle(now, input, out);
-}
-
 void Membership::on(Instant now, const LeaveWanted& input, Effects&) {
   presence_.leave(now, input.gives_up_name ? guard_.resignation() : "");
 }
@@ -196,20 +186,17 @@ void Membership::on(Instant now, const DeadlineReached&, Effects& out) {
   if (sync_at_ <= now && !view_.leaving) { sync(now, out); }
   if (reconnect_at_ <= now && !view_.leaving) { reconnect(now, out); }
   presence_.advance(now, out);
-  queries_.end_if_due(now, out);
 }
 
 Instant Membership::next_deadline() const {
-  const Instant next =
-      std::min({dissemination_.deadline(), queries_.deadline(), presence_.deadline(),
-                detector_.deadline(), suspicions_.deadline()});
+  const Instant next = std::min({dissemination_.deadline(), presence_.deadline(),
+                                 detector_.deadline(), suspicions_.deadline()});
   return view_.leaving ? next : std::min({next, sync_at_, reconnect_at_});
 }
 
 const Member* Membership::find_stamped(std::string_view name) const {
   if (view_.signatures == nullptr || view_.is_self(name)) { return nullptr; }
-  const Member* member = view_.table.find(name);
-  return member != nullptr && view_.is_stamped(*member->record) ? member : nullptr;
+  return view_.table.find(name);
 }
 
 void Membership::hear_suspect(Instant now, gossip::Suspect claim, Effects& out) {
@@ -380,41 +367,13 @@ void Membership::handle_dead(Instant now, const gossip::Dead& claim, Effects& ou
 }
 
 void Membership::handle_user(Instant now, std::string_view bytes, Effects& out) {
-  if (const std::optional<Note> note = decode_note(bytes)) {
-    return std::visit(Overloaded{
-                          [&](const Handover& it) { guard_.hear(it, out); },
-                          [&](const Refusal& it) { presence_.handle_refusal(now, it, out); },
-                      },
-                      *note);
-  }
-  const auto message = gossip::decode_serf_message(bytes);
-  if (!message) { return; }
-  const bool goes_on =
-      std::visit(Overloaded{
-                     [&](const gossip::LeaveIntent& it) { return handle_leave_intent(it); },
-                     [&](const gossip::JoinIntent& it) {
-                       return serf_relay_.take(it) && !view_.is_self(it.node);
-                     },
-                     [&](const gossip::UserEvent& it) { return serf_relay_.take(it); },
-                     [&](const gossip::Query& it) { return queries_.handle(now, it, out); },
-                     [&](const gossip::QueryResponse& it) {
-                       queries_.handle(it, out);
-                       return false;
-                     },
-                 },
-                 *message);
-  if (goes_on) { serf_relay_.hand_on(bytes); }
-}
-
-bool Membership::handle_leave_intent(const gossip::LeaveIntent& intent) {
-  if (!serf_relay_.take(intent)) { return false; }
-  if (view_.is_self(intent.node)) {
-    presence_.say_joined();  // this node is not leaving, or has announced it itself
-    return false;
-  }
-  // An operator who takes a failed member out (`serf force-leave`) wants it to be left alone.
-  lost_.forget(intent.node);
-  return true;
+  const std::optional<Note> note = decode_note(bytes);
+  if (!note) { return; }
+  std::visit(Overloaded{
+                 [&](const Handover& it) { guard_.hear(it, out); },
+                 [&](const Refusal& it) { presence_.handle_refusal(now, it, out); },
+             },
+             *note);
 }
 
 void Membership::check_invariants() const {

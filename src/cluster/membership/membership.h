@@ -11,15 +11,12 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cluster/gossip/messages.h"
-#include "cluster/gossip/serf_messages.h"
 #include "cluster/membership/config.h"
 #include "cluster/membership/dissemination.h"
 #include "cluster/membership/events.h"
 #include "cluster/membership/failure_detector.h"
 #include "cluster/membership/name_book.h"
 #include "cluster/membership/presence.h"
-#include "cluster/membership/queries.h"
-#include "cluster/membership/serf_relay.h"
 #include "cluster/membership/view.h"
 
 namespace murmur::membership {
@@ -33,7 +30,6 @@ struct Setup {
   /// Higher than any that the node used before: from a clock, or saved on disk. At least 1.
   std::uint32_t incarnation = 1;
   std::uint64_t seed = 0;  ///< everything random in it comes from here
-  bool keyed = false;      ///< the cluster has a key, so that its keys can be changed
   /// Must outlive the Membership. With them, a node whose `meta` is from encode_node_meta() signs
   /// what it says of itself, and keeps names with their keys. Null: it believes what memberlist
   /// believes.
@@ -43,7 +39,7 @@ struct Setup {
 
 /// One node's part in the cluster's gossip, as a deterministic state machine. It knows which
 /// members there are, which seem to be gone, and the metadata of each. It implements SWIM with
-/// Lifeguard in memberlist's protocol, so that Serf agents can take part.
+/// Lifeguard in memberlist's protocol.
 ///
 /// Like NodeCore, it takes facts and returns orders, and has neither socket nor clock. It decides
 /// which claims of others to believe; its parts probe, spread news, and speak for this node.
@@ -96,8 +92,6 @@ class Membership {
   void on(Instant now, const MetaChanged& input, Effects& out);
   void on(Instant now, const LoadChanged& input, Effects& out);
   void on(Instant now, const AddressChanged& input, Effects& out);
-  void on(Instant now, const KeyListWanted& input, Effects& out);
-  void on(Instant now, const KeysChanged& input, Effects& out);
   void on(Instant now, const LeaveWanted& input, Effects& out);
   void on(Instant now, const MemberRemoved& input, Effects& out);
   void on(Instant now, const AddressLeft& input, Effects& out);
@@ -109,7 +103,7 @@ class Membership {
   void hear_dead(Instant now, const gossip::Dead& claim, Effects& out);
   /// Handles the report that a member has left, from a source that has no signatures.
   void hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name, Effects& out);
-  /// Returns the entry of another member if it has a stamp; else null.
+  /// Returns the entry of another member if the view has signatures; else null.
   [[nodiscard]] const Member* find_stamped(std::string_view name) const;
 
   // Claims that are believed: one rule for each kind. They are compared by incarnation, which only
@@ -123,10 +117,8 @@ class Membership {
   void handle_suspect(Instant now, const gossip::Suspect& claim, Effects& out);
   void handle_dead(Instant now, const gossip::Dead& claim, Effects& out);
   void refute(Instant now, std::uint32_t accused, Effects& out);
-  /// Handles a note of a Murmur node, or a message of Serf's agents.
+  /// Handles a note of another node.
   void handle_user(Instant now, std::string_view bytes, Effects& out);
-  /// Returns whether the message is to be relayed.
-  [[nodiscard]] bool handle_leave_intent(const gossip::LeaveIntent& intent);
 
   // Whole views over streams: joining, repairing what rumours missed, finding lost members again
   // (membership_views.cc).
@@ -142,11 +134,9 @@ class Membership {
 
   // Each part refers to those before it.
   View view_;
-  SerfRelay serf_relay_;
   Dissemination dissemination_;
   Presence presence_;
   NameGuard guard_;
-  Queries queries_;
   Suspicions suspicions_;
   IdSequence<StreamId> streams_;
   FailureDetector detector_;

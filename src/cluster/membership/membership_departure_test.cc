@@ -2,12 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <array>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "base/overloaded.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/membership/rules_test_support.h"
 
 namespace murmur::membership {
@@ -46,11 +45,6 @@ class Departing : public Rules {
         Overloaded{
             [](const gossip::Alive& it) { return "alive at " + to_string(it.endpoint); },
             [](const gossip::Dead&) { return std::string("dead"); },
-            [](const gossip::User& it) {
-              const auto said = *gossip::decode_serf_message(it.bytes);
-              return std::string(std::holds_alternative<gossip::LeaveIntent>(said) ? "leaves"
-                                                                                   : "joins");
-            },
             [](const auto&) { return std::string(); },
         },
         message);
@@ -66,31 +60,7 @@ class Departing : public Rules {
   gossip::DatagramDecoder decoder_;
 };
 
-TEST_F(Departing, SendsTheIntentBeforeTheDeathAndTheReturn) {
-  know("agent");
-  tell(AddressChanged{endpoint(9)});
-  EXPECT_EQ(words_in(4s), (Words{"leaves", "dead", "alive at 10.0.0.9:7946", "joins"}));
-  tell(LeaveWanted{});
-  EXPECT_EQ(words_in(4s), (Words{"leaves", "dead"}));
-}
-
-TEST_F(Departing, TellsEveryAgentDirectlyBeforeItGossips) {
-  for (std::uint16_t i = 2; i < 12; ++i) {
-    hear(gossip::Alive{3, "agent-" + std::to_string(i), endpoint(i), "agent", {}});
-  }
-  while (core_.rumours() > 0) { pass(lan().gossip_interval); }
-  tell(LeaveWanted{});
-  pass(1ms);
-  std::set<std::string> told;
-  for (const Action& action : out_.actions) {
-    if (const auto* order = std::get_if<SendDatagram>(&action)) {
-      told.insert(to_string(order->to));
-    }
-  }
-  EXPECT_EQ(told.size(), 10U);
-}
-
-TEST_F(Departing, SendsNoIntentsToMurmurNodes) {
+TEST_F(Departing, SaysGoodbyeBeforeItReturns) {
   know(our_meta());
   tell(AddressChanged{endpoint(9)});
   EXPECT_EQ(words_in(4s), (Words{"dead", "alive at 10.0.0.9:7946"}));
@@ -175,7 +145,7 @@ TEST_F(Copied, AMemberThatReturnsAtAnotherAddressIsTakenBackSoon) {
 }
 
 TEST_F(Departing, TheIncarnationRises) {
-  know("agent");
+  know(our_meta());
   const std::uint32_t before = core_.incarnation();
   tell(AddressChanged{endpoint(9)});
   (void)words_in(4s);
@@ -184,7 +154,7 @@ TEST_F(Departing, TheIncarnationRises) {
 }
 
 TEST_F(Departing, TheSameAddressIsNoChange) {
-  know("agent");
+  know(our_meta());
   tell(AddressChanged{endpoint(1)});
   EXPECT_EQ(words_in(4s), Words());
 }
@@ -201,7 +171,7 @@ TEST_F(Departing, IsInNoViewWhileItMoves) {
     }
     return std::pair(own, others);
   };
-  know("agent");
+  know(our_meta());
   tell(AddressChanged{endpoint(9)});
   EXPECT_EQ(names_in_view(), std::pair(std::size_t{0}, std::size_t{1}));
   (void)words_in(4s);
@@ -209,7 +179,7 @@ TEST_F(Departing, IsInNoViewWhileItMoves) {
 }
 
 TEST_F(Departing, DoesNotAccuseTheProbedMemberBecauseOfTheMove) {
-  know("agent");
+  know(our_meta());
   bool asked = false;
   for (int i = 0; i < 20 && !asked; ++i) {
     pass(100ms);

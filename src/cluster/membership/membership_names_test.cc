@@ -42,17 +42,13 @@ class SignedCluster : public testing::Test {
   }
 
   /// Starts a node that joins through the first one. Its incarnation follows the clock.
-  std::size_t start(const std::string& name, char key, std::uint16_t address, NameBook names = {},
-                    bool is_current = true) {
+  std::size_t start(const std::string& name, char key, std::uint16_t address, NameBook names = {}) {
     cluster_.meta = record_by(key, name);
     cluster_.incarnation = clock();
-    Signatures* const signatures = is_current ? &signers_.emplace_back(key) : nullptr;
+    Signatures* const signatures = &signers_.emplace_back(key);
     const std::size_t node = cluster_.add(endpoint(address), name, signatures, std::move(names));
     cluster_.tell(node, JoinWanted{{endpoint(address == 1 ? 2 : 1)}});
     return node;
-  }
-  std::size_t start_earlier_release(const std::string& name, char key, std::uint16_t address) {
-    return start(name, key, address, {}, false);
   }
   [[nodiscard]] std::uint32_t clock() const {
     return 1'000'000 + static_cast<std::uint32_t>(to_seconds(cluster_.now().since_start()));
@@ -216,7 +212,17 @@ TEST_F(SignedCluster, RecordingsOfAnEarlierRunDoNotKeepAMemberOut) {
   EXPECT_EQ(cluster_.count<NameConflict>(back), 0U);
 }
 
-TEST_F(SignedCluster, ARecordFromBeforeTheUpgradeDoesNotKeepAMemberOut) {
+TEST_F(SignedCluster, NobodyJoinsWithoutASignedStamp) {
+  const Stamp stamp{clock(), endpoint(66)};
+  for (const std::string& meta : {std::string(), our_meta(), record_by('n', "new")}) {
+    lie(gossip::Alive{stamp.incarnation, "new", stamp.endpoint, meta, {}});
+    EXPECT_EQ(cluster_[kAttic].find("new"), nullptr);
+  }
+  lie(gossip::Alive{stamp.incarnation, "new", stamp.endpoint, record_by('n', "new", stamp), {}});
+  EXPECT_NE(cluster_[kAttic].find("new"), nullptr);
+}
+
+TEST_F(SignedCluster, ARecordWithoutAStampDoesNotKeepAMemberOut) {
   const std::string old = record_by('p', "pi");
   const gossip::Alive recording{kIncarnationMax, "pi", endpoint(66), old, {}};
   keep_on(60s, [&] { lie(recording); });
@@ -254,34 +260,6 @@ TEST_F(SignedCluster, BothCopiesOfADiskAreTold) {
   EXPECT_GT(cluster_.count<NameConflict>(copy), 0U);
 }
 
-TEST_F(SignedCluster, AnEarlierReleaseSeesMovesRestartsAndGoodbyes) {
-  const std::size_t old = start_earlier_release("old", 'o', 9);
-  cluster_.run_for(5s);
-  observers_.push_back(old);
-  const auto is_at = [&](std::uint16_t address) {
-    return pi_is('p') && cluster_[old].find("pi")->record->endpoint == endpoint(address);
-  };
-  cluster_.move(kPi, endpoint(30));
-  EXPECT_TRUE(cluster_.run_until([&] { return is_at(30); }, 6s));
-  cluster_.run_for(10s);
-  cluster_.kill(kPi);
-  const std::size_t back = start("pi", 'p', 31);
-  EXPECT_TRUE(cluster_.run_until([&] { return is_at(31); }, 6s));
-  stop(back);
-  EXPECT_TRUE(cluster_.all_others_see("pi", NodeState::Left));
-  stop(old);
-  EXPECT_TRUE(cluster_.all_others_see("old", NodeState::Left));
-}
-
-TEST_F(SignedCluster, AMemberMayGoBackToAnEarlierRelease) {
-  cluster_.kill(kPi);
-  start_earlier_release("pi", 'p', 3);
-  const auto is_back = [&] {
-    return pi_is('p') && cluster_[kDesk].find("pi")->record->meta == record_by('p', "pi");
-  };
-  EXPECT_TRUE(cluster_.run_until(is_back, 90s));
-}
-
 // --- The name of a member that is gone
 // ------------------------------------------------------------
 
@@ -293,19 +271,10 @@ TEST_F(SignedCluster, ANameStaysWithItsKeyAndAnotherDeviceIsToldSo) {
   EXPECT_TRUE(pi_is_unknown());
   EXPECT_GT(cluster_.count<NameRefused>(kAttic), 0U);
   EXPECT_GT(cluster_.count<OwnNameRefused>(other), 0U);
-  lie(gossip::Alive{clock(), "pi", endpoint(66), "", {}});  // as a Serf agent
+  lie(gossip::Alive{clock(), "pi", endpoint(66), "", {}});
   EXPECT_TRUE(pi_is_unknown());
   start("pi", 'p', 3);
   EXPECT_TRUE(cluster_.run_until([&] { return pi_is('p'); }, 2s));
-}
-
-TEST_F(SignedCluster, TheNameOfAnEarlierReleaseStaysWithItsKeyToo) {
-  stop(kPi, true);
-  stop(start_earlier_release("pi", 'q', 3));
-  cluster_.run_for(60s);
-  start("pi", kOtherKey, 30);
-  cluster_.run_for(5s);
-  EXPECT_TRUE(pi_is_unknown());
 }
 
 TEST_F(SignedCluster, AnObserverRemembersNamesAcrossItsRestart) {

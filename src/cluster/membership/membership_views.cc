@@ -31,21 +31,14 @@ std::string Membership::own_view(bool joins) const {
     view.nodes.push_back(NodeEntry{record.name, record.endpoint, record.meta, member.incarnation,
                                    member.state, record.versions});
   }
-  // Without these clocks, an agent that joins through this node would start at zero, and others
-  // would ignore its messages as old.
-  std::string clocks;
-  gossip::append_user_state(serf_relay_.clocks(), clocks, encode_handovers(names().handovers()));
-  view.user_state = clocks;
+  const std::string handovers = encode_handovers(names().handovers());
+  view.user_state = handovers;
   return encoded_for_stream(std::move(view));
 }
 
 void Membership::take_view(Instant now, const gossip::PushPull& theirs, const Exchange* exchange,
                            Effects& out) {
-  std::string_view handovers;
-  if (const auto clocks = gossip::decode_user_state(theirs.user_state, &handovers)) {
-    serf_relay_.witness(*clocks);
-  }
-  for (const Handover& handover : decode_handovers(handovers, NameBook::kHandoversMax)) {
+  for (const Handover& handover : decode_handovers(theirs.user_state, NameBook::kHandoversMax)) {
     guard_.hear(handover, out);
   }
   // This node's own entry comes last: the answer to an outdated one depends on the other members.
@@ -61,7 +54,6 @@ void Membership::take_view(Instant now, const gossip::PushPull& theirs, const Ex
       });
   if (understood) {
     out.notices.push_back(Joined{exchange->with});
-    presence_.say_joined();
   } else {
     out.notices.push_back(JoinFailed{exchange->with, "it speaks another protocol"});
   }

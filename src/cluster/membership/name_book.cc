@@ -116,26 +116,24 @@ bool NameGuard::is_old_news(const Member& entry, const gossip::Alive& claim) con
   if (claim.incarnation > entry.incarnation) { return false; }
   const Record& known = *entry.record;
   if (view_.signatures == nullptr || claim.meta == known.meta) { return true; }
-  return view_.is_stamped(known) &&
-         claimed_owner(claim.meta) == view_.genuine(known)->meta.public_key;
+  return claimed_owner(claim.meta) == claimed_owner(known.meta);
 }
 
 NameGuard::Verdict NameGuard::judge(Instant now, const gossip::Alive& claim,
                                     const RecordPtr& record, Effects& out) {
   if (view_.signatures == nullptr) { return Verdict::Ordinary; }
   const SignedMeta* const claimed = view_.genuine(*record);
-  if (claimed != nullptr) {
-    const Stamp told{claim.incarnation, claim.endpoint};
-    if (claimed->stamp && *claimed->stamp != told) { return Verdict::Refuse; }
-    admit_if_expected(now, claim, claimed->meta.public_key, out);
+  if (claimed == nullptr || claimed->stamp != Stamp{claim.incarnation, claim.endpoint}) {
+    return Verdict::Refuse;
   }
+  const std::string& key = claimed->meta.public_key;
+  admit_if_expected(now, claim, key, out);
   const Member* const entry = view_.table.find(claim.node);
   const NameBook::Holder* const holder = book_.find(claim.node);
-  if (holder != nullptr && (claimed == nullptr || claimed->meta.public_key != holder->key)) {
-    return refuse(entry, record, out);
-  }
-  if (claimed == nullptr || entry == nullptr) { return Verdict::Ordinary; }
-  return compare(*entry, *claimed, claim.incarnation);
+  if (holder != nullptr && key != holder->key) { return refuse(entry, record, out); }
+  const bool is_old = entry != nullptr && claimed_owner(entry->record->meta) == key &&
+                      claim.incarnation <= entry->incarnation;
+  return is_old ? Verdict::Refuse : Verdict::Replace;
 }
 
 NameGuard::Verdict NameGuard::refuse(const Member* entry, const RecordPtr& record,
@@ -146,27 +144,11 @@ NameGuard::Verdict NameGuard::refuse(const Member* entry, const RecordPtr& recor
     return Verdict::Refuse;
   }
   out.notices.emplace_back(NameRefused{record});
-  const SignedMeta* const claimed = view_.genuine(*record);
-  if (claimed == nullptr) { return Verdict::Refuse; }
-  const std::string note = encode_note(Refusal{claimed->meta.public_key, view_.name});
+  const std::string note =
+      encode_note(Refusal{std::string(claimed_owner(record->meta)), view_.name});
   Dissemination::send_bare(record->endpoint, gossip::User{note}, out);
   // A device that was set up anew at its old address answers the probes of its old self.
   return is_there ? Verdict::Doubt : Verdict::Refuse;
-}
-
-NameGuard::Verdict NameGuard::compare(const Member& entry, const SignedMeta& claimed,
-                                      std::uint32_t incarnation) const {
-  const SignedMeta* const known = view_.genuine(*entry.record);
-  if (known == nullptr || known->meta.public_key != claimed.meta.public_key) {
-    const bool is_living_agent = !entry.gone() && !entry.record->ours;
-    return is_living_agent ? Verdict::Ordinary : Verdict::Replace;
-  }
-  // Anybody may have raised the incarnation of a record without a stamp.
-  if (!known->stamp) { return claimed.stamp ? Verdict::Replace : Verdict::Ordinary; }
-  if (incarnation <= entry.incarnation) { return Verdict::Refuse; }
-  // A record without a stamp is a recording, unless the node runs an earlier release again. In that
-  // case it cannot refute a suspicion.
-  return claimed.stamp || entry.gone() ? Verdict::Replace : Verdict::Doubt;
 }
 
 void NameGuard::accept(const Record& record, bool has_come) {
@@ -258,7 +240,6 @@ void NameGuard::admit_if_expected(Instant now, const gossip::Alive& claim, const
   carry_out(handover, out);
   const std::string note = encode_note(handover);
   for (const Member* member : view_.told_in_person()) {
-    if (!view_.is_stamped(*member->record)) { continue; }
     dissemination_.send_together(*member, {gossip::User{note}, claim}, out);
   }
 }

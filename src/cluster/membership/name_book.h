@@ -81,7 +81,7 @@ class NameGuard {
   enum class Verdict : std::uint8_t {
     Refuse,
     Doubt,     ///< refuse it, and suspect the entry: its node may no longer be at its address
-    Ordinary,  ///< no signature decides it, so memberlist's rules do
+    Ordinary,  ///< the view has no signatures, so memberlist's rules decide
     Replace,   ///< it replaces the entry, whatever that one's address and incarnation are
   };
 
@@ -119,9 +119,6 @@ class NameGuard {
   };
 
   [[nodiscard]] Verdict refuse(const Member* entry, const RecordPtr& record, Effects& out) const;
-  /// Compares a genuine record of the name's holder with the entry.
-  [[nodiscard]] Verdict compare(const Member& entry, const SignedMeta& claimed,
-                                std::uint32_t incarnation) const;
   /// Hands the name over to this key if the user has admitted a device with that name.
   void admit_if_expected(Instant now, const gossip::Alive& claim, const std::string& key,
                          Effects& out);

@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "base/text.h"
 #include "cluster/gossip/messages.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/membership/statements.h"
 
 namespace murmur::membership {

@@ -65,9 +65,9 @@ struct NodeMeta {
   std::string model;       ///< empty: none is loaded yet
   std::string model_hash;  ///< 16 hex digits, equal for equal models; empty: not known
   std::string features;    ///< words with commas, by which later versions can recognise each other
-  std::uint64_t parameters = 0;      ///< 0: not known
+  std::uint64_t parameters = 0;         ///< 0: not known
   std::uint32_t offered_mebibytes = 0;  ///< of its model, if members may copy that
-  std::uint32_t context_tokens = 0;  ///< of one slot
+  std::uint32_t context_tokens = 0;     ///< of one slot
   std::uint32_t slots = 1;
   std::uint32_t prefill_tokens_per_s = 0;  ///< a slow average; 0: not measured yet
   std::uint32_t decode_tokens_per_s = 0;  ///< likewise, but quick to follow if it halves or doubles
@@ -112,7 +112,7 @@ struct Stamp {
 struct SignedMeta {
   NodeMeta meta;
   bool genuine = false;
-  std::optional<Stamp> stamp = {};  ///< empty: from an earlier release
+  std::optional<Stamp> stamp = {};  ///< empty: no member takes this record
 };
 /// Returns nothing if the metadata is invalid, or not from a murmur node but from a Serf agent.
 /// Skips tags of later versions, which the signature covers too.

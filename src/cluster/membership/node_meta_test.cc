@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/gossip/messages.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 #include "cluster/membership/signatures_test_support.h"
 
 namespace murmur::membership {

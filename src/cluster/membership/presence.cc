@@ -12,10 +12,6 @@
 namespace murmur::membership {
 namespace {
 
-// The subject of rumours in which this node tells Serf's agents that it joins or leaves: the newest
-// replaces the one before.
-constexpr std::string_view kIntent = "intent";
-constexpr Duration kIntentMax = std::chrono::seconds(2);
 constexpr Duration kDeathMax = std::chrono::seconds(5);
 // A node follows unsigned claims this far beyond its proven incarnation, and one further in each
 // interval. At that pace the incarnations last for years.
@@ -131,7 +127,7 @@ void Presence::handle_namesake(Instant now, const gossip::Alive& claim, Effects&
   if (rises && is_proven && reintroductions_ > 0 && !departure_) {
     return handle_copy(now, claim, out);
   }
-  if (needs_goodbye_to_move()) { return reintroduce(now, claim.incarnation, claim.endpoint, out); }
+  if (!facts_) { return reintroduce(now, claim.incarnation, claim.endpoint, out); }
   if (rises && is_proven) {
     reintroductions_ = 1;
     renew(next_incarnation(claim.incarnation));
@@ -190,14 +186,11 @@ void Presence::reintroduce(Instant now, std::uint32_t old_incarnation, const gos
   }
   ++reintroductions_;
   renew(std::max(own.incarnation, old_incarnation));
-  // The old record may be a liar's recording, so members that check signatures keep this node.
-  signs_goodbye_ = false;
   departure_ = Departure{Departure::Step::Due, now, now};
 }
 
 void Presence::leave(Instant now, std::string note) {
   if (view_.leaving) { return; }
-  signs_goodbye_ = true;
   parting_note_ = std::move(note);
   view_.leaving = true;
   view_.table.set_state(view_.self(), NodeState::Left, now);
@@ -209,7 +202,6 @@ bool Presence::move(Instant now, const gossip::Endpoint& endpoint) {
   if (view_.leaving || endpoint == own.record->endpoint) { return false; }
   // A node never signs two addresses for one incarnation.
   renew(facts_ ? next_incarnation(0) : own.incarnation, endpoint);
-  signs_goodbye_ = true;
   if (!departure_) { departure_ = Departure{Departure::Step::Due, now, now}; }
   return true;
 }
@@ -223,10 +215,7 @@ void Presence::advance(Instant now, Effects& out) {
   if (view_.table.present() == own) { return end_departure(out); }  // there is nobody to tell
   const bool late = at.ends_at <= now;
   switch (at.step) {
-    case Step::Due: return agents_present() ? say_intent(now, out) : say_death(now, out);
-    case Step::Intent:
-      if (late || !dissemination_.own_words().has(kIntent)) { say_death(now, out); }
-      return;
+    case Step::Due: return say_death(now, out);
     case Step::Death:
       if (!late && dissemination_.rumours().has(view_.name)) { return; }
       if (view_.leaving) { return end_departure(out); }
@@ -240,32 +229,16 @@ void Presence::advance(Instant now, Effects& out) {
   }
 }
 
-/// Tells Serf's agents that this node leaves. Gossip can miss an agent, which would then take this
-/// node for failed until it asks another agent. So some agents are also told directly.
-void Presence::say_intent(Instant now, Effects& out) {
-  const std::string message = say(gossip::LeaveIntent{serf_relay_.clocks().members, view_.name});
-  std::size_t told = 0;
-  for (const Member& member : view_.table.members()) {
-    if (!is_present_agent(member)) { continue; }
-    if (told++ == kToldInPersonMax) { break; }
-    out.actions.push_back(SendDatagram{member.record->endpoint, message});
-  }
-  departure_ = Departure{Departure::Step::Intent, now, now + kIntentMax};
-}
-
 void Presence::say_death(Instant now, Effects& out) {
   const std::uint32_t incarnation = view_.self().incarnation;
   const std::string signature =
-      facts_ && signs_goodbye_ ? view_.signatures->sign(goodbye_text(view_.name, incarnation)) : "";
+      facts_ ? view_.signatures->sign(goodbye_text(view_.name, incarnation)) : "";
   const gossip::Dead goodbye{incarnation, view_.name, view_.name, signature};
   dissemination_.rumours().add(view_.name, encoded(goodbye));
   if (facts_) {
-    // Older members pass a goodbye on without its signature, and newer ones do not pass that on.
     for (const Member* member : view_.told_in_person()) {
       std::vector<gossip::Message> words{goodbye};
-      if (!parting_note_.empty() && view_.is_stamped(*member->record)) {
-        words.emplace_back(gossip::User{parting_note_});
-      }
+      if (!parting_note_.empty()) { words.emplace_back(gossip::User{parting_note_}); }
       dissemination_.send_together(*member, words, out);
     }
   }
@@ -280,38 +253,6 @@ void Presence::end_departure(Effects& out) {
     return;
   }
   announce();
-  say_joined();
-}
-
-void Presence::say_joined() {
-  if (departure_ || view_.leaving || !agents_present()) { return; }
-  say(gossip::JoinIntent{serf_relay_.clocks().members, view_.name});
-}
-
-template <class Intent>
-std::string Presence::say(const Intent& intent) {
-  (void)serf_relay_.take(intent);  // so that it is recognised when it comes back
-  std::string bytes;
-  gossip::append_serf_message(intent, bytes);
-  std::string message = encoded(gossip::User{bytes});
-  dissemination_.own_words().add(kIntent, message);
-  return message;
-}
-
-bool Presence::is_present_agent(const Member& member) const {
-  return !member.gone() && !member.record->ours && !view_.is_self(member.record->name);
-}
-
-bool Presence::agents_present() const {
-  const auto is_agent = [this](const Member& member) { return is_present_agent(member); };
-  return std::any_of(view_.table.members().begin(), view_.table.members().end(), is_agent);
-}
-
-bool Presence::needs_goodbye_to_move() const {
-  const auto lacks_stamps = [this](const Member& member) {
-    return !member.gone() && !view_.is_stamped(*member.record);
-  };
-  return !facts_ || std::ranges::any_of(view_.table.members(), lacks_stamps);
 }
 
 void LostMembers::add(Instant now, const Record& record) {

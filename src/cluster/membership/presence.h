@@ -13,7 +13,6 @@
 #include "cluster/membership/dissemination.h"
 #include "cluster/membership/events.h"
 #include "cluster/membership/record.h"
-#include "cluster/membership/serf_relay.h"
 #include "cluster/membership/statements.h"
 #include "cluster/membership/view.h"
 
@@ -24,17 +23,11 @@ namespace murmur::membership {
 /// signs each incarnation and the goodbye.
 class Presence {
  public:
-  /// All arguments must outlive it.
-  Presence(View& view, Dissemination& dissemination, SerfRelay& serf_relay)
-      : view_(view),
-        dissemination_(dissemination),
-        serf_relay_(serf_relay) {}
+  /// Both arguments must outlive it.
+  Presence(View& view, Dissemination& dissemination) : view_(view), dissemination_(dissemination) {}
 
   /// Stamps this node's first record. Call it once, when the view has that entry.
   void start();
-  /// Tells Serf's agents that this node has joined. Otherwise an agent that learns of an earlier
-  /// leave only now would take this node for leaving.
-  void say_joined();
   /// Changes this node's metadata and announces it. Does nothing if they are the same.
   void describe(const std::string& meta);
   /// Leaves for good. Gone follows when the others have been told. `note`, unless it is empty, goes
@@ -66,12 +59,11 @@ class Presence {
 
  private:
   /// A departure, for good or to return at another address. If a node moved without notice, others
-  /// would take its new address for another node's claim. If it left without notice, Serf's agents
-  /// would take it for failed. Each step begins when the news of the one before has been sent.
+  /// would take its new address for another node's claim. Each step begins when the news of the one
+  /// before has been sent.
   struct Departure {
     enum class Step : std::uint8_t {
       Due,      // nothing was announced yet
-      Intent,   // tells Serf's agents that it leaves on purpose
       Death,    // announces its own death
       Settling  // waits until this has reached all; only before a return
     };
@@ -96,26 +88,16 @@ class Presence {
   void handle_copy(Instant now, const gossip::Alive& claim, Effects& out);
   void reintroduce(Instant now, std::uint32_t old_incarnation, const gossip::Endpoint& old,
                    Effects& out);
-  void say_intent(Instant now, Effects& out);
   void say_death(Instant now, Effects& out);
   void ask_again(Instant now, Effects& out);
   void end_departure(Effects& out);
-  /// Queues an intent of this node for Serf's agents, and returns the message.
-  template <class Intent>
-  std::string say(const Intent& intent);
-  [[nodiscard]] bool is_present_agent(const Member& member) const;
-  [[nodiscard]] bool agents_present() const;
-  /// Returns whether a member is present that accepts a new address only after a goodbye.
-  [[nodiscard]] bool needs_goodbye_to_move() const;
 
   View& view_;
   Dissemination& dissemination_;
-  SerfRelay& serf_relay_;
   std::string meta_;               // as it was described, without a stamp
   std::optional<NodeMeta> facts_;  // its content; empty: this node signs nothing
   std::uint32_t proven_ = 0;       // the first incarnation, or a higher one of an earlier run
   std::optional<Departure> departure_;
-  bool signs_goodbye_ = false;  // of this departure
   std::string parting_note_;
   std::string refused_by_;
   Instant ask_again_at_ = Instant::never();

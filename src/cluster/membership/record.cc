@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "base/result.h"
-#include "cluster/gossip/serf_messages.h"
+#include "cluster/gossip/tags.h"
 
 namespace murmur::membership {
 namespace {

@@ -10,7 +10,7 @@
 namespace murmur::membership {
 namespace {
 
-// The first byte of a note. Serf numbers its own messages from 0.
+// The first byte of a note.
 constexpr char kHandoverNote = 'H';
 constexpr char kRefusalNote = 'R';
 

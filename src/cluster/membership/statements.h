@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-// The statements that Murmur nodes add to memberlist's protocol. Serf's agents and earlier releases
-// ignore them. Their format is in docs/dev/gossip.md.
+// The statements that Murmur nodes add to memberlist's protocol. Their format is in
+// docs/dev/gossip.md.
 namespace murmur::membership {
 
 inline constexpr std::size_t kPublicKeyBytes = 32;
@@ -46,7 +46,7 @@ struct Refusal {
 using Note = std::variant<Handover, Refusal>;
 
 [[nodiscard]] std::string encode_note(const Note& note);
-/// Returns nothing for any other bytes, such as Serf's messages.
+/// Returns nothing for any other bytes.
 [[nodiscard]] std::optional<Note> decode_note(std::string_view bytes);
 
 /// Returns the list as an exchange of views carries it; empty for none.

@@ -139,11 +139,6 @@ const SignedMeta* View::genuine(const Record& record) const {
   return read && read->genuine ? &*read : nullptr;
 }
 
-bool View::is_stamped(const Record& record) const {
-  const SignedMeta* const read = genuine(record);
-  return read != nullptr && read->stamp.has_value();
-}
-
 std::vector<const Member*> View::told_in_person() const {
   std::vector<const Member*> told;
   for (const Member& member : table.members()) {

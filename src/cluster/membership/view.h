@@ -110,9 +110,6 @@ struct View {
   [[nodiscard]] bool is_self(std::string_view other) const { return other == name; }
   /// Returns the record's metadata if the key in it has signed it; else null.
   [[nodiscard]] const SignedMeta* genuine(const Record& record) const;
-  /// Returns whether the record is genuine and has a stamp. Its node then signs all that it says of
-  /// itself, so the word of others cannot replace its own.
-  [[nodiscard]] bool is_stamped(const Record& record) const;
   /// Returns the other members that are present, at most kToldInPersonMax. News that must not miss
   /// them is sent to each, besides the gossip.
   [[nodiscard]] std::vector<const Member*> told_in_person() const;

@@ -143,7 +143,6 @@ node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port)
           .name = std::move(name),
           .endpoint = endpoint(),
           .incarnation = incarnation_,
-          .keyed = keyed(),
           .peer_url = peer_url(peer_port),
           .public_key = identity().public_key(),
           .version = std::string(build_version()),
@@ -151,8 +150,7 @@ node::ClusterEntered Cluster::entered(std::string name, std::uint16_t peer_port)
                      .memory_bytes = platform::total_memory_bytes().value_or(0),
                      .display_name = folder_.display_name()},
           .names = book(DataFolder::Book::Names),
-          .audience_keys = book(DataFolder::Book::SharedWith),
-          .accepts_bulk = true};
+          .audience_keys = book(DataFolder::Book::SharedWith)};
 }
 
 gossip::JoinToken Cluster::token() const {
@@ -177,20 +175,6 @@ Result<void> Cluster::replace_keys(const gossip::Key& fresh) {
 void Cluster::forget_members() {
   remembered_.clear();
   members_kept_ = false;
-}
-
-membership::KeysChanged Cluster::carry_out(const membership::ChangeKeys& order) {
-  gossip::Keyring changed = keys_;
-  membership::KeysChanged answer = membership::carry_out(order, changed);
-  if (!answer.done || changed == keys_) { return answer; }
-  // An unsaved key would lock this node out at its next start.
-  if (const auto kept = folder_.save_keyring(changed); !kept) {
-    return {.request = order.request, .done = false, .message = kept.error().message};
-  }
-  keys_ = std::move(changed);
-  // Members that are away have only the old key: they have to find this node, with a new token.
-  if (order.change == membership::KeyChange::Remove) { forget_members(); }
-  return answer;
 }
 
 void Cluster::remember(const membership::Membership& membership) {

@@ -13,7 +13,6 @@
 #include "base/result.h"
 #include "cluster/gossip/join_token.h"
 #include "cluster/gossip/keyring.h"
-#include "cluster/membership/key_changes.h"
 #include "cluster/membership/membership.h"
 #include "cluster/membership/node_meta.h"
 #include "daemon/cluster/answer_counts.h"
@@ -119,9 +118,6 @@ class Cluster {
   [[nodiscard]] Result<void> save_keys() { return folder_.save_keyring(keys_); }
   /// Replaces all keys by this one, and saves it first.
   [[nodiscard]] Result<void> replace_keys(const gossip::Key& fresh);
-  /// Applies a change of keys that was requested through the cluster, and saves it before the
-  /// answer.
-  [[nodiscard]] membership::KeysChanged carry_out(const membership::ChangeKeys& order);
   /// Saves the current members and the incarnation for the next start. If the disk is full, the
   /// next call tries again.
   void remember(const membership::Membership& membership);

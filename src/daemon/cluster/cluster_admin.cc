@@ -49,10 +49,6 @@ void ClusterAdmin::observe(const membership::Notice& news) {
                    removed_.erase(changed.record->name);
                    locked_out_.erase(changed.record->name);
                  },
-                 [&](const membership::KeysListed& end) {
-                   if (!on_listed_) { return; }
-                   std::exchange(on_listed_, nullptr)(key_listing(end, cluster_.keys().primary()));
-                 },
                  [&](const membership::Gone& /*gone*/) { join_requests_.reset(); },
                  [](const auto& /*other*/) {},
              },
@@ -146,9 +142,11 @@ void ClusterAdmin::finish_leaving() {
 void ClusterAdmin::list_keys(std::function<void(Result<http::KeyListing>)> done) {
   if (!gossip_.has_entered()) { return done(still_loading()); }
   if (!cluster_.keyed()) { return done(no_key()); }
-  if (on_listed_) { return done(Error{"the members are being asked already; try again soon"}); }
-  on_listed_ = std::move(done);
-  loop_.tell(node::GossipHeard{membership::KeyListWanted{}});
+  http::KeyListing listing;
+  for (const gossip::Key& key : cluster_.keys().keys()) {
+    listing.keys.push_back({crypto::fingerprint(key.bytes()), listing.keys.empty()});
+  }
+  done(std::move(listing));
 }
 
 void ClusterAdmin::rotate_key(std::function<void(Result<http::KeyRotation>)> done) {
@@ -159,8 +157,6 @@ void ClusterAdmin::rotate_key(std::function<void(Result<http::KeyRotation>)> don
 
 void ClusterAdmin::replace_key(const std::string& removed, KeyDelivery::Done done) {
   if (is_changing_key()) { return done(Error{say("removal_under_way")}); }
-  auto recipients = members_without(removed);
-  if (!recipients) { return done(recipients.error()); }
   std::vector<std::string> away = absent_names();
   std::erase(away, removed);
   http::NewKey order{removed, to_base64(crypto::random_key().bytes())};
@@ -174,7 +170,7 @@ void ClusterAdmin::replace_key(const std::string& removed, KeyDelivery::Done don
     }
     done(std::move(change));
   };
-  delivery_.emplace(loop_.executor(), std::move(order), *std::move(recipients),
+  delivery_.emplace(loop_.executor(), std::move(order), members_without(removed),
                     std::move(change_own), std::move(finish));
 }
 
@@ -220,16 +216,13 @@ Result<std::string> ClusterAdmin::member_to_remove(const std::string& text) cons
   return Result<std::string>(boost::system::in_place_value, member->name);
 }
 
-Result<std::vector<KeyDelivery::Recipient>> ClusterAdmin::members_without(
-    const std::string& name) const {
+std::vector<KeyDelivery::Recipient> ClusterAdmin::members_without(const std::string& name) const {
   std::vector<KeyDelivery::Recipient> recipients;
   for (const membership::Member& member : state().membership().members()) {
     const std::string& other = member.record->name;
     if (other == name || other == loop_.name() || member.gone()) { continue; }
     const node::PeerInfo* known = state().peer_info(other);
-    if (known == nullptr || !known->genuine) {
-      return Error{say("member_not_murmur", printable(other))};
-    }
+    MURMUR_ASSERT(known != nullptr);
     recipients.push_back({other, cluster_.client_for(loop_.executor(), *known->meta)});
   }
   return recipients;

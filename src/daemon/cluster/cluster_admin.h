@@ -65,8 +65,7 @@ class ClusterAdmin final : public http::ClusterService {
   [[nodiscard]] Result<std::string> member_to_remove(const std::string& text) const;
   [[nodiscard]] std::optional<Error> obstacle_to_renaming() const;
   /// Returns the members that need the new key if this one is removed.
-  [[nodiscard]] Result<std::vector<KeyDelivery::Recipient>> members_without(
-      const std::string& name) const;
+  [[nodiscard]] std::vector<KeyDelivery::Recipient> members_without(const std::string& name) const;
   /// Gives a new key to all members but this one, whose name may be empty.
   void replace_key(const std::string& removed, KeyDelivery::Done done);
   /// Takes the new key.
@@ -83,7 +82,6 @@ class ClusterAdmin final : public http::ClusterService {
   std::set<std::string> locked_out_;           // those that have missed a new key, likewise
   std::function<void(Result<void>)> on_forgotten_;  // set while a client waits for leave()
   std::function<void()> on_left_;
-  std::function<void(Result<http::KeyListing>)> on_listed_;  // set during list_keys()
 };
 
 /// The administration of a node whose peers are configured: it has no members, and refuses every

@@ -70,13 +70,11 @@ TEST_F(ClusterTest, ConfiguredSeedsComeBeforeRememberedOnes) {
   EXPECT_EQ(open("desk", {.seeds = {"10.0.0.7:7946"}})->seeds().size(), 1U);
 }
 
-TEST_F(ClusterTest, DoesNotLookForMembersThatMissedTheRemovalOfAKey) {
+TEST_F(ClusterTest, DoesNotLookForMembersThatMissedANewKey) {
   was_in_cluster("desk");
   const auto cluster = open("desk");
   EXPECT_TRUE(cluster->remembers(member_of_home('\x07')));
-  const membership::ChangeKeys removal{membership::KeyRequestId{1}, membership::KeyChange::Remove,
-                                       std::string(32, 'b')};
-  ASSERT_TRUE(cluster->carry_out(removal).done);
+  ASSERT_TRUE(cluster->replace_keys(*gossip::Key::from_bytes(std::string(32, 'n'))));
   EXPECT_FALSE(cluster->remembers_others());
 }
 

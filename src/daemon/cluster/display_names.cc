@@ -125,12 +125,6 @@ RenameRefusal refusal_of(membership::NameFault fault) {
   return {.why = RenameRefusal::Why::NotPrintable, .message = say("name_not_printable")};
 }
 
-Sentence why_not_renamable(const http::PeerView& member) {
-  const std::string name = printable(member.display_name);
-  if (member.state != "alive") { return say("rename_member_away", name); }
-  return member.trusted ? say("rename_member_too_old", name) : say("rename_member_unsigned", name);
-}
-
 /// Returns the display name that the member will have.
 std::string shown_after(http::ClusterView view, const http::Renaming& order) {
   const auto member = std::ranges::find(view.members, order.member, &http::PeerView::name);
@@ -168,7 +162,10 @@ void MemberRenaming::start(http::ClusterView view, const http::Renaming& wish, D
   if (!name) { return done(refusal_of(name.error())); }
   const auto member = find_member(view, wish.member.empty() ? loop_.name() : wish.member);
   if (!member) { return done(RenameRefusal{.message = member.error().message}); }
-  if (!member->renamable) { return done(RenameRefusal{.message = why_not_renamable(*member)}); }
+  if (!member->renamable) {
+    return done(
+        RenameRefusal{.message = say("rename_member_away", printable(member->display_name))});
+  }
   if (const auto* const holder = holder_of(view, *name, member->name)) {
     return done(RenameRefusal{.why = RenameRefusal::Why::Taken,
                               .message = say("name_taken", printable(holder->name))});

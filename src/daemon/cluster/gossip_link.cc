@@ -176,8 +176,7 @@ bool GossipLink::trusts(std::string_view fingerprint) const {
     const auto left_out = distrusted_.find(member.record->name);
     if (left_out != distrusted_.end() && left_out->second == member.changed_at) { return false; }
     const node::PeerInfo* known = loop_.core().cluster()->peer_info(member.record->name);
-    return known != nullptr && known->genuine &&
-           crypto::fingerprint(known->meta->public_key) == fingerprint;
+    return known != nullptr && crypto::fingerprint(known->meta->public_key) == fingerprint;
   };
   const auto& members = membership().members();
   return std::any_of(members.begin(), members.end(), is_it);
@@ -312,14 +311,7 @@ void GossipLink::on_call_failed(const membership::CallFailed& failure) {
 // --- Orders and news of the core ----------------------------------------------------------------
 
 void GossipLink::perform(const membership::Action& order) {
-  std::visit(Overloaded{
-                 [&](const membership::ChangeKeys& change) {
-                   members_came_ = true;  // a removal forgets them, and they may leave soon
-                   loop_.tell(node::GossipHeard{cluster_.carry_out(change)});
-                 },
-                 [&](const auto& sent) { cluster_.transport().perform(sent); },
-             },
-             order);
+  std::visit([&](const auto& sent) { cluster_.transport().perform(sent); }, order);
 }
 
 void GossipLink::observe(const membership::Notice& news) {
@@ -342,7 +334,6 @@ void GossipLink::observe(const membership::Notice& news) {
             spdlog::info("joined through {}", to_string(joined.through));
           },
           [&](const membership::JoinFailed& failed) { note(failed); },
-          [](const membership::KeysListed& /*end*/) {},  // ClusterAdmin asked for it
           [&](const membership::Gone& /*gone*/) { note_gone(); },
       },
       news);

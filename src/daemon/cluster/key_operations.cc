@@ -4,26 +4,10 @@
 #include <utility>
 
 #include "api/chat/api_error.h"
-#include "base/encoding.h"
 #include "net/crypto/aes_gcm.h"
-#include "net/crypto/identity.h"
 #include "server/admin/cluster_json.h"
 
 namespace murmur::daemon {
-
-Result<http::KeyListing> key_listing(const membership::KeysListed& list,
-                                     const gossip::Key& primary) {
-  if (list.members == 0) { return Error{list.failures.at(0)}; }
-  http::KeyListing listing{
-      .members = list.members, .answered = list.answered, .failures = list.failures};
-  for (const auto& [text, holders] : list.keys) {
-    const auto key = from_base64(text);
-    if (!key) { continue; }
-    listing.keys.push_back({crypto::fingerprint(*key), *key == primary.bytes(), holders});
-  }
-  return listing;
-}
-
 namespace {
 
 namespace asio = boost::asio;

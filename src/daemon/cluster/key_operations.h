@@ -7,18 +7,11 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cluster/gossip/keyring.h"
-#include "cluster/membership/events.h"
 #include "net/http_client.h"
 #include "net/task_group.h"
 #include "server/admin/cluster_view.h"
 
 namespace murmur::daemon {
-
-/// Counts the holders of each key. `primary` is this node's. The error says why the members could
-/// not be asked.
-[[nodiscard]] Result<http::KeyListing> key_listing(const membership::KeysListed& list,
-                                                   const gossip::Key& primary);
 
 /// Gives members a new key. Gossip would show that key to everybody who has the old one, so it goes
 /// over TLS to each of them. One thread.

@@ -20,7 +20,6 @@ class DeskAndLaptop : public testing::Test {
     view.prefill_tokens_per_s = 4 * speed;
     view.decode_tokens_per_s = speed;
     view.memory_bytes = 8'000'000'000;
-    view.accepts_bulk = true;
     view.exam = "done";
     for (const char* kind : {"facts", "numbers", "multiple choice", "open questions"}) {
       view.skills.push_back({.kind = kind, .role = name == "desk" ? "answers" : ""});

@@ -110,7 +110,6 @@ const char* in_words(membership::NodeState state) {
 }
 
 void describe(const membership::NodeMeta& meta, http::PeerView& view) {
-  view.is_murmur = true;
   view.model = meta.model;
   view.model_hash = meta.model_hash;
   view.parameters = meta.parameters;
@@ -122,7 +121,6 @@ void describe(const membership::NodeMeta& meta, http::PeerView& view) {
   view.gpu_bytes_per_s = meta.memory.gpu.megabytes_per_s * std::uint64_t{1'000'000};
   view.weights_hash = meta.weights_hash;
   view.own_work_only = meta.has_feature(membership::kOwnWorkOnly);
-  view.accepts_bulk = meta.has_feature(membership::kAcceptsBulk);
   view.prefill_tokens_per_s = meta.prefill_tokens_per_s;
   view.decode_tokens_per_s = meta.decode_tokens_per_s;
   view.peer_url = meta.peer_url;
@@ -153,7 +151,7 @@ http::CallHelpView call_help_of(const node::NodeCore& core) {
 
 http::PeerView view_of_self(const CoreLoop& loop, const SkillViews& skills,
                             const membership::Record& record, membership::Signatures& signatures) {
-  http::PeerView view{.name = record.name, .is_self = true, .trusted = true};
+  http::PeerView view{.name = record.name, .is_self = true};
   if (const auto& own = record.signed_meta(signatures)) {
     describe(own->meta, view);
     describe_memory(own->meta.memory, view);
@@ -179,7 +177,6 @@ http::PeerView view_of_peer(const CoreLoop& loop, const SkillViews& skills,
     const bool is_never_asked = view.own_work_only || view.prompts_withheld;
     if (is_never_asked && view.exam == "open") { view.exam = "off"; }
   }
-  view.trusted = known->genuine;
   view.load = known->load;
   view.round_trip = known->round_trip;
   if (known->heard_at) { view.last_heard = loop.now() - *known->heard_at; }
@@ -197,13 +194,11 @@ void list_members(const CoreLoop& loop, membership::Signatures& signatures,
     http::PeerView& listed = view.members.emplace_back(
         record.name == loop.name() ? view_of_self(loop, skills, record, signatures)
                                    : view_of_peer(loop, skills, record.name));
-    if (listed.is_murmur && listed.model.empty()) { listed.exam = "off"; }
+    if (listed.model.empty()) { listed.exam = "off"; }
     listed.address = to_string(record.endpoint);
     const bool is_removed = member.gone() && removed.contains(record.name);
     listed.state = is_removed ? "removed" : in_words(member.state);
-    // Every version that can be renamed tells its memory.
-    const bool takes_names = listed.trusted && listed.memory_bytes > 0;
-    listed.renamable = listed.is_self || (takes_names && listed.state == "alive");
+    listed.renamable = listed.is_self || listed.state == "alive";
   }
   std::ranges::sort(view.members, {}, &http::PeerView::name);
   connect_leases(view.members);
@@ -224,7 +219,7 @@ void show_help(const CoreLoop& loop, http::ClusterView& view) {
   std::vector<moa::Member> rated;
   for (http::PeerView& member : view.members) {
     const bool takes_part = member.is_self || (!member.own_work_only && !member.prompts_withheld);
-    if (member.state != "alive" || !member.trusted || !takes_part) { continue; }
+    if (member.state != "alive" || !takes_part) { continue; }
     // A node knows its own parameters exactly, and announces them rounded.
     const moa::Source source =
         member.is_self ? own
@@ -251,7 +246,7 @@ void show_help(const CoreLoop& loop, http::ClusterView& view) {
 namespace {
 
 bool can_hold_layers(const http::PeerView& member) {
-  return member.trusted && (member.state == "alive" || member.state == "suspect");
+  return member.state == "alive" || member.state == "suspect";
 }
 
 }  // namespace

@@ -7,7 +7,7 @@ namespace {
 
 http::PeerView member_with(const std::string& name, const membership::MemoryFacts& facts,
                            const char* state = "alive") {
-  http::PeerView view{.name = name, .state = state, .trusted = true, .fingerprint = name + "00"};
+  http::PeerView view{.name = name, .state = state, .fingerprint = name + "00"};
   describe_memory(facts, view);
   return view;
 }

@@ -531,8 +531,8 @@ void Arranger::advise(http::ClusterView& view) const {
         view.members, wanted == copy_from_.end() ? "" : wanted->second, &http::PeerView::name);
     // The exam knows more than the sizes of the models.
     const bool writes = it.adds.coded() != nullptr && it.adds.coded()->wording->code == "adds_most";
-    if (source != view.members.end() && source->offered_bytes > 0 && source->accepts_bulk &&
-        source->state == "alive" && !source->outvoted && !writes && source->model != it.model) {
+    if (source != view.members.end() && source->offered_bytes > 0 && source->state == "alive" &&
+        !source->outvoted && !writes && source->model != it.model) {
       it.could_add = say("could_copy_unmeasured", source->display_name);
       it.copy_from = source->name;
     } else if (suggestion_ && it.is_self) {

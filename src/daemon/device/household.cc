@@ -128,12 +128,9 @@ asio::awaitable<void> Household::ask(LivingMember member) {
              .is_measuring = is_new,
              .progress = {name}};
   }
-  Result<HousemateReport> report = Error{""};
-  if (member.takes_bulk) {
-    auto fetching = fetch_report(lending_.network(), member.member, own.order);
-    report = co_await asio::co_spawn(lending_.network().executor(), std::move(fetching),
-                                     asio::use_awaitable);
-  }
+  auto fetching = fetch_report(lending_.network(), member.member, own.order);
+  Result<HousemateReport> report = co_await asio::co_spawn(
+      lending_.network().executor(), std::move(fetching), asio::use_awaitable);
   asked_.erase(name);
   if (!report) {
     const auto known = reports_.find(name);

@@ -153,8 +153,7 @@ std::vector<LivingMember> Chores::audience() const {
   std::vector<LivingMember> members =
       lending_ == nullptr ? std::vector<LivingMember>() : lending_->members();
   std::erase_if(members, [](const LivingMember& it) {
-    return !it.takes_bulk || !it.may_see_prompts || it.is_suspect ||
-           it.meta.has_feature(membership::kOwnWorkOnly);
+    return !it.may_see_prompts || it.is_suspect || it.meta.has_feature(membership::kOwnWorkOnly);
   });
   return members;
 }

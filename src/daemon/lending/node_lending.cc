@@ -43,7 +43,7 @@ void for_signed_members(const CoreLoop& loop, const Visit& visit) {
     const std::string& name = member.record->name;
     if (name == loop.name() || member.state == membership::NodeState::Left) { continue; }
     const node::PeerInfo* const known = cluster->peer_info(name);
-    if (known != nullptr && known->genuine && known->meta->protocol == membership::kProtocol) {
+    if (known != nullptr && known->meta->protocol == membership::kProtocol) {
       visit(member, *known->meta);
     }
   }
@@ -103,7 +103,6 @@ class NodeLending::Impl {
           living.push_back({
               .member = {name, peer_endpoint(meta.peer_url), crypto::fingerprint(meta.public_key)},
               .meta = meta,
-              .takes_bulk = !meta.peer_url.empty() && meta.has_feature(membership::kAcceptsBulk),
               .may_see_prompts = loop_.core().sharing().trusts(name, meta),
               .is_suspect = member.state == membership::NodeState::Suspect,
           });
@@ -296,9 +295,7 @@ constexpr Duration kArrivalMax = std::chrono::seconds(6);
 lending::ModelRelay::Cluster relay_cluster(const NodeLending& lending, bool expects_members) {
   const auto members = [&lending] {
     std::vector<lending::Member> able;
-    for (LivingMember& living : lending.members()) {
-      if (living.takes_bulk) { able.push_back(std::move(living.member)); }
-    }
+    for (LivingMember& living : lending.members()) { able.push_back(std::move(living.member)); }
     return able;
   };
   const auto until = net::Clock::now() + (expects_members ? kArrivalMax : Duration::zero());

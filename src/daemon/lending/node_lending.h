@@ -31,7 +31,6 @@ class CoreLoop;
 struct LivingMember {
   lending::Member member;
   membership::NodeMeta meta;
-  bool takes_bulk = false;  ///< false for an earlier release: do not call it
   /// See node::Sharing::trusts(). A lender sees the activations, so a head may use no other.
   bool may_see_prompts = false;
   bool is_suspect = false;

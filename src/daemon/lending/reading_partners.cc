@@ -101,8 +101,7 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     // Without --threads, this engine already has all cores of its machine.
     const bool adds_cores = it.member.endpoint.host != cluster_.address() || config_.threads > 0 ||
                             it.meta.has_feature(membership::kOnGpu);
-    return it.takes_bulk && it.may_get(text, kHelper) && !it.is_suspect && adds_cores &&
-           it.meta.has_feature(membership::kReadsTogether) &&
+    return it.may_get(text, kHelper) && !it.is_suspect && adds_cores &&
            !it.meta.has_feature(membership::kOwnWorkOnly);
   }
 
@@ -147,8 +146,8 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
     const std::string& hash = driver_.engine().hashes().whole;
     std::vector<LivingMember> members = lending_.members();
     std::erase_if(members, [&](const LivingMember& it) {
-      return !it.takes_bulk || !it.may_see_prompts || it.is_suspect || hash.empty() ||
-             it.meta.weights_hash != hash || !driver_.engine().info().has_states;
+      return !it.may_see_prompts || it.is_suspect || hash.empty() || it.meta.weights_hash != hash ||
+             !driver_.engine().info().has_states;
     });
     return members;
   }

@@ -67,9 +67,7 @@ void MemberModels::ask(bool all) {
   const node::PeerTable& peers = driver_.loop().core().peers();
   std::map<std::string, KnownPtr> before = std::exchange(members_, {});
   for (LivingMember& it : lending_.members()) {
-    if (!it.takes_bulk || !it.may_see_prompts || it.meta.has_feature(membership::kOwnWorkOnly)) {
-      continue;
-    }
+    if (!it.may_see_prompts || it.meta.has_feature(membership::kOwnWorkOnly)) { continue; }
     KnownPtr known = before[it.member.name];
     if (!known || known->who.meta.peer_url != it.meta.peer_url ||
         known->who.meta.public_key != it.meta.public_key) {

@@ -79,8 +79,8 @@ bool could_lend_more(const LivingMember& member) {
   const membership::MemoryFacts& memory = member.meta.memory;
   const bool is_head = memory.split != membership::SplitFacts{};
   const bool is_taken = memory.lending.lends && memory.lending.offer_bytes == 0;
-  return member.takes_bulk && member.may_see_prompts && !member.is_suspect && !is_head &&
-         !is_taken && !member.meta.has_feature(membership::kOwnWorkOnly);
+  return member.may_see_prompts && !member.is_suspect && !is_head && !is_taken &&
+         !member.meta.has_feature(membership::kOwnWorkOnly);
 }
 
 /// Returns the members that could each lend the missing memory, or else the fewest that could
@@ -227,8 +227,8 @@ bool SplitPlanner::lends_to_another(const LivingMember& member) const {
 std::vector<LivingMember> SplitPlanner::lenders() const {
   std::vector<LivingMember> members = lending_.members();
   std::erase_if(members, [this](const LivingMember& each) {
-    return !each.meta.memory.lending.lends || !each.takes_bulk || !each.may_see_prompts ||
-           each.is_suspect || is_avoided(each.member.name);
+    return !each.meta.memory.lending.lends || !each.may_see_prompts || each.is_suspect ||
+           is_avoided(each.member.name);
   });
   return members;
 }

@@ -29,8 +29,6 @@ class GossipLinks {
   void perform(std::size_t host, const membership::Call& order);
   void perform(std::size_t host, const membership::DropCall& order);
   void perform(std::size_t host, const membership::ReplyToVisit& order);
-  void perform(std::size_t /*host*/, const membership::ChangeKeys& /*order*/) {
-  }  // nothing is keyed
 
   /// Takes note of a visit. The next ReplyToVisit is for it.
   void note(const event::Visit& visit) { visitor_ = {visit.from, visit.life, visit.stream, {}}; }

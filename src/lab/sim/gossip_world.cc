@@ -158,8 +158,4 @@ void GossipWorld::perform(std::size_t host, membership::ReplyToVisit& order) {
   agenda_.add(departure(host) + stream_delay(), Answer{to, call, std::move(order.bytes)});
 }
 
-void GossipWorld::perform(std::size_t, membership::ChangeKeys&) {
-  MURMUR_ASSERT(false);  // a cluster without a key has none to change
-}
-
 }  // namespace murmur::sim

@@ -62,8 +62,6 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("address", peer.address);
   member("state", peer.state);
   member("self", peer.is_self);
-  member("murmur", peer.is_murmur);
-  member("trusted", peer.trusted);
   member("model", peer.model);
   member("model_hash", peer.model_hash);
   member("parameters", peer.parameters);
@@ -91,7 +89,6 @@ constexpr auto kPeer = [](auto& peer, const auto& member) {
   member("answer_share", peer.answer_share);
   member("own_work_only", peer.own_work_only);
   member("prompts_withheld", peer.prompts_withheld);
-  member("accepts_bulk", peer.accepts_bulk);
   member("lending", peer.lending, kMemberLending);
   member("stands_on", peer.stands_on, kModelShare);
   member("missing_bytes", peer.missing_bytes);
@@ -142,14 +139,10 @@ constexpr auto kCluster = [](auto& view, const auto& member) {
 constexpr auto kKey = [](auto& key, const auto& member) {
   member("fingerprint", key.fingerprint);
   member("primary", key.primary);
-  member("holders", key.holders);
 };
 
 constexpr auto kListing = [](auto& listing, const auto& member) {
-  member("members", listing.members);
-  member("answered", listing.answered);
   member("keys", listing.keys, kKey);
-  member("failures", listing.failures);
 };
 
 constexpr auto kStep = [](auto& step, const auto& member) {

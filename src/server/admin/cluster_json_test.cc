@@ -18,8 +18,6 @@ ClusterView two_members() {
                        .address = "10.0.0.7:7946",
                        .state = "alive",
                        .is_self = true,
-                       .is_murmur = true,
-                       .trusted = true,
                        .model = "qwen",
                        .model_hash = "5f0a",
                        .parameters = 600'000'000,
@@ -41,7 +39,6 @@ ClusterView two_members() {
                        .memory_bytes = 16ULL << 30U,
                        .answers = 3,
                        .answer_share = 0.75,
-                       .accepts_bulk = true,
                        .lending = LendingView{5, 6, ShareView{"desk", 7, 8}},
                        .stands_on = {{"attic", 9}, {"pi", 10, 11}},
                        .missing_bytes = 12},
@@ -55,7 +52,7 @@ ClusterView two_members() {
 TEST(ClusterJson, ReadsANodesAnswer) {
   EXPECT_EQ(*read_cluster(to_json(two_members())), two_members());
   EXPECT_EQ(*read_cluster(to_json(ClusterView{})), ClusterView{});
-  const KeyListing keys{3, 2, {{"5f0a", true, 2}, {"77aa", false, 1}}, {"cellar: no answer"}};
+  const KeyListing keys{{{"5f0a", true}, {"77aa", false}}};
   EXPECT_EQ(*read_keys(to_json(keys)), keys);
   KeyRotation rotation{{{"install", 3, 3, 3, {}}, {"use", 3, 2, 2, {"cellar: gone"}}}};
   EXPECT_EQ(*read_rotation(to_json(rotation)), rotation);

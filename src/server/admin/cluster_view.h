@@ -20,7 +20,7 @@ struct SkillView {
   std::uint64_t examined = 0;  ///< questions of the exam that it has answered
   std::uint64_t passed = 0;    ///< the right ones among these
   std::uint64_t judged = 0;    ///< answers that the user has called right or wrong
-  std::string script = {};  ///< of the questions: "latin", "chinese" and so on
+  std::string script = {};     ///< of the questions: "latin", "chinese" and so on
   /// "answers" or "votes" if `auto` asks it such questions while all are idle; else empty.
   std::string role = {};
 
@@ -56,15 +56,12 @@ struct LendingView {
   friend bool operator==(const LendingView&, const LendingView&) = default;
 };
 
-/// One member as a node sees it. Unknown texts are empty and unknown numbers 0; so are those of a
-/// member that is not a Murmur node.
+/// One member as a node sees it. Unknown texts are empty and unknown numbers 0.
 struct PeerView {
   std::string name;
   std::string address;  ///< its gossip address: "10.0.0.7:7946"
   std::string state;    ///< "alive", "suspect", "dead", "left" or "removed"
   bool is_self = false;
-  bool is_murmur = false;  ///< false: an agent of Serf, or the like
-  bool trusted = false;    ///< its record has a valid signature
 
   std::string model;
   std::string model_hash;
@@ -75,10 +72,10 @@ struct PeerView {
   bool on_gpu = false;  ///< the model runs on a GPU, at least in part
   double prefill_tokens_per_s = 0;
   double decode_tokens_per_s = 0;
-  std::vector<SkillView> skills;  ///< the best first; empty: nothing is known yet
+  std::vector<SkillView> skills;         ///< the best first; empty: nothing is known yet
   std::vector<SkillView> other_scripts;  ///< the same for other scripts than Latin
-  std::string exam;               ///< "open", "done" or "off"
-  bool outvoted = false;          ///< the exam has refuted what it says about its model
+  std::string exam;                      ///< "open", "done" or "off"
+  bool outvoted = false;                 ///< the exam has refuted what it says about its model
   std::string peer_url;
   std::string fingerprint;
   std::string version;
@@ -98,7 +95,6 @@ struct PeerView {
   bool own_work_only = false;     ///< its owner keeps it from taking the work of others
   bool prompts_withheld = false;  ///< this node's owner does not let it see this node's prompts
 
-  bool accepts_bulk = false;                ///< false: it is too old to lend memory or pass models
   std::optional<LendingView> lending = {};  ///< empty: it lends nothing
   std::vector<ShareView> stands_on = {};    ///< its split model, the head first; empty: not split
   std::uint64_t missing_bytes = 0;          ///< memory that its model waits for
@@ -150,10 +146,10 @@ struct ClusterView {
   bool missed_key_change = false;
   std::vector<Sentence> troubles;  ///< problems for the owner, each with its remedy, on one line
   std::vector<JoinRequestView> join_requests;
-  std::vector<PeerView> away;     ///< they failed or left, and are no longer among `members`
-  std::vector<std::string> gone;  ///< only in events: members that the node has forgotten
-  std::uint64_t answers = 0;      ///< to this node's users, by all members
-  bool own_work_only = false;     ///< this node takes no work of others
+  std::vector<PeerView> away;      ///< they failed or left, and are no longer among `members`
+  std::vector<std::string> gone;   ///< only in events: members that the node has forgotten
+  std::uint64_t answers = 0;       ///< to this node's users, by all members
+  bool own_work_only = false;      ///< this node takes no work of others
   bool restricts_prompts = false;  ///< only the devices in `share_with` may see this node's prompts
   std::vector<std::string> share_with = {};
   std::vector<AbsentView> absent = {};  ///< also those that went before this node started
@@ -161,19 +157,15 @@ struct ClusterView {
   friend bool operator==(const ClusterView&, const ClusterView&) = default;
 };
 
-/// Which keys the members hold. Keys are identified by fingerprint; the key itself never leaves a
+/// Which keys a node holds. Keys are identified by fingerprint; the key itself never leaves a
 /// node.
 struct KeyListing {
   struct Key {
     std::string fingerprint;
-    bool primary = false;     ///< it is the primary key of the node that was asked
-    std::size_t holders = 0;  ///< members that have it
+    bool primary = false;  ///< the node encrypts with it
     friend bool operator==(const Key&, const Key&) = default;
   };
-  std::size_t members = 0;   ///< that were asked, including the node itself
-  std::size_t answered = 0;  ///< how many of them answered
   std::vector<Key> keys;
-  std::vector<std::string> failures;  ///< "NAME: why"
 
   friend bool operator==(const KeyListing&, const KeyListing&) = default;
 };

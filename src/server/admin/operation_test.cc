@@ -75,10 +75,9 @@ TEST_F(OperationTest, KeysAreListedByFingerprint) {
   Client client = connect();
   client.send(get("/murmur/keys"));
   ASSERT_TRUE(eventually([&] { return cluster_.listing != nullptr; }));
-  cluster_.listing(KeyListing{2, 2, {{"5f0a", true, 2}}, {}});
+  cluster_.listing(KeyListing{{{"5f0a", true}}});
   const auto body = json_of(client.read_response());
   EXPECT_EQ(body.at("keys").at(0).at("fingerprint"), "5f0a");
-  EXPECT_EQ(body.at("keys").at(0).at("holders"), 2);
   EXPECT_EQ(body.at("keys").at(0).at("primary"), true);
 }
 

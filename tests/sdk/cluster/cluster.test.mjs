@@ -75,8 +75,8 @@ test('up and join make a cluster whose nodes ask each other', async (t) => {
   assert.equal(gossips, true);
   assert.equal(encrypted, true);
   assert.deepEqual(
-    members.map(({ name, state, trusted, model }) => [name, state, trusted, model]),
-    ['a', 'b', 'c', 'd'].map((name) => [name, 'alive', true, `model-${name}`]),
+    members.map(({ name, state, model }) => [name, state, model]),
+    ['a', 'b', 'c', 'd'].map((name) => [name, 'alive', `model-${name}`]),
   );
   for (const { peer_url } of members) assert.match(peer_url, /^https:/);
 });
@@ -217,8 +217,9 @@ test('a change of keys that was stopped is finished by the next, and leaves one 
   rmSync(inTheWay, { recursive: true });
   const second = await rotate();
   assert.equal(second.code, 0, second.stderr);
-  const { stdout } = await run(['keys', 'list', '--url', nodes.b.url]);
-  assert.match(stdout, /held by\n\* +\w+ +2 of 2\n$/);
+  const listed = async ({ url }) => (await run(['keys', 'list', '--url', url])).stdout;
+  assert.match(await listed(nodes.b), /^\* \w+\n$/);
+  assert.equal(await listed(nodes.b), await listed(nodes.a));
 });
 
 test('who was off while the key was changed comes back with a new token', async (t) => {

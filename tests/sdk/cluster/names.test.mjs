@@ -38,7 +38,7 @@ async function knows(node, other) {
   const key = await fingerprint(other);
   const isThere = async () => {
     const it = await member(node, other.name);
-    return it?.state === 'alive' && it.trusted && it.fingerprint === key && it.model;
+    return it?.state === 'alive' && it.fingerprint === key && it.model;
   };
   await eventually(isThere, `${node.name} knows ${other.name}`, slow);
 }

@@ -202,8 +202,7 @@ async function household(t, feature, way, tap) {
   const under = ['env', `LD_PRELOAD=${tap}`, `TLS_TAP=${received}`];
   const pi = await memberNode(t, 'pi', ['join', desk.token], flags('pi'), { data, under });
   const isSplit = feature === features.splits;
-  const isKnown = ({ name, trusted, model, weights_hash: hash }) =>
-    trusted &&
+  const isKnown = ({ name, model, weights_hash: hash }) =>
     (isSplit || feature[name](t).includes('none') || (t.model === undefined ? model : hash));
   for (const node of [desk, pi]) {
     const known = async () => (await membersOf(node)).filter(isKnown);

@@ -91,15 +91,6 @@ test('with a plan that reads documents, piped input is never sent as a prompt', 
   assert.match(unused.stderr, /--supervisor has no effect with the plan auto/);
 });
 
-test('a node of an earlier version still gets piped text, and says so about files', async (t) => {
-  const node = await readingMock(t);
-  node.isOld = true;
-  const input = 'word '.repeat(400);
-  assert.equal((await run(['ask', ...node.at, 'When?', '-'], { input })).stdout, 'In May.\n');
-  const { stderr } = await run(['ask', ...node.at, 'When?', '--file', '-'], { input });
-  assert.match(stderr, /this node takes no files; upgrade it/);
-});
-
 test('with a schema, standard output is JSON', async (t) => {
   const node = await readingMock(t);
   node.answer = () => '{"month":"May"}';

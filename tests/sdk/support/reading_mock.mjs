@@ -20,16 +20,14 @@ const refusal = (status, code, message, param) => ({
   json: { error: { code, message, param } },
 });
 
-/** Keeps `uploads` and `asked`. `answer` may return a promise; `isOld` refuses newer options. */
+/** Keeps `uploads` and `asked`. `answer` may return a promise. */
 class ReadingMock {
   stored = new Set();
   uploads = [];
   asked = [];
-  isOld = false;
   answer = () => 'In May.';
 
   upload(name, bytes, type) {
-    if (this.isOld) return refusal(404, 'not_found', 'no such route');
     if (name.endsWith('.bin')) return refusal(415, 'unreadable', `${name} is not a document`);
     const id = `doc-${createHash('sha256').update(bytes).digest('hex').slice(0, 8)}`;
     this.stored.add(id);
@@ -41,8 +39,6 @@ class ReadingMock {
     this.asked.push(body);
     const { content } = body.messages.at(-1);
     const files = Array.isArray(content) ? content.filter((part) => part.file) : [];
-    const option = ['long_input', 'sources'].find((name) => name in body.murmur);
-    if (this.isOld && option) return refusal(400, null, 'not supported', `murmur.${option}`);
     if (files.some(({ file }) => !this.stored.has(file.file_id))) {
       return refusal(404, 'document_not_found', 'upload it again');
     }

@@ -76,7 +76,6 @@ export const hant = {
   removal_under_way: '正在移除另一台裝置',
   removal_of_self: '這就是這台裝置本身：請用 murmur leave 讓它離開',
   no_such_member: '叢集中沒有 {node}；murmur peers 會列出所有名稱',
-  member_not_murmur: '{node} 不是 Murmur 節點，無法祕密地取得新金鑰；請先停止它',
   key_not_delivered:
     '沒有做任何變更，因為有一台裝置無法取得新金鑰：{cause}；請關閉或修好那台裝置，然後重試',
 
@@ -85,8 +84,6 @@ export const hant = {
   name_taken: '{node} 已經使用這個名稱；請換一個',
   member_ambiguous: '有好幾台裝置都叫 {name}；請指定其中一台：{members}',
   rename_member_away: '連不到 {node}；請等它回來再重新命名',
-  rename_member_too_old: '{node} 的 Murmur 版本太舊，無法重新命名；請升級',
-  rename_member_unsigned: '{node} 不是具有簽章的 Murmur 節點',
   rename_unconfirmed: '{node} 沒有確認它的新名稱：{cause}',
   phone_link_stays: '連結已停用，但重新啟動後會再次生效：無法刪除 {path}：{cause}',
 
@@ -223,7 +220,6 @@ export const hans: typeof hant = {
   removal_under_way: '正在移除另一台设备',
   removal_of_self: '这就是这台设备本身：请用 murmur leave 让它离开',
   no_such_member: '集群中没有 {node}；murmur peers 会列出所有名称',
-  member_not_murmur: '{node} 不是 Murmur 节点，无法秘密地取得新密钥；请先停止它',
   key_not_delivered:
     '没有做任何变更，因为有一台设备无法取得新密钥：{cause}；请关闭或修好那台设备，然后重试',
 
@@ -232,8 +228,6 @@ export const hans: typeof hant = {
   name_taken: '{node} 已经使用这个名称；请换一个',
   member_ambiguous: '有好几台设备都叫 {name}；请指定其中一台：{members}',
   rename_member_away: '连不到 {node}；请等它回来再重命名',
-  rename_member_too_old: '{node} 的 Murmur 版本太旧，无法重命名；请升级',
-  rename_member_unsigned: '{node} 不是具有签名的 Murmur 节点',
   rename_unconfirmed: '{node} 没有确认它的新名称：{cause}',
   phone_link_stays: '链接已停用，但重新启动后会再次生效：无法删除 {path}：{cause}',
 
