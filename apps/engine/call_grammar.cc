@@ -139,7 +139,8 @@ std::optional<std::string> text_rules_of(const common_chat_tool& tool, const std
 /// Holds a node's wishes for the calls in one answer; see api/calls/README.md.
 struct CallWishes {
   std::set<std::string> only;  ///< empty: all tools
-  std::string needed;          ///< an argument that is required of every tool that has it
+  common_json needed =
+      common_json::object();  ///< for a tool, an optional argument that it must get
   bool may_refuse = false;
   bool begins_with_words = false;
   bool is_prose = false;
@@ -150,7 +151,7 @@ CallWishes take_wishes(std::map<std::string, std::string>& variables) {
   const auto given = variables.extract(kCallWishes);
   if (!given) { return {}; }
   const common_json json = common_json::parse(given.mapped());
-  CallWishes wishes{.needed = json.value("needed", std::string()),
+  CallWishes wishes{.needed = json.value("needed", common_json::object()),
                     .may_refuse = json.value("may_refuse", false),
                     .begins_with_words = json.value("words", false),
                     .is_prose = json.value("prose", false),
@@ -188,9 +189,9 @@ class CallGrammar {
     std::string text_rules;
     for (std::size_t i = 0; i < given.size(); ++i) {
       common_json schema = parameters_for_grammar(given[i], i, are_doubted);
-      if (schema.contains("properties") && schema.at("properties").contains(needed_)) {
+      if (needed_.contains(given[i].name)) {
         if (!schema.contains("required")) { schema["required"] = common_json::array(); }
-        schema["required"].push_back(needed_);
+        schema["required"].push_back(needed_.at(given[i].name));
       }
       // A parser for arguments in tags takes only optional ones in any order.
       if (manners_.tags_arguments && schema.contains("required")) {
@@ -302,7 +303,7 @@ class CallGrammar {
   const common_chat_templates* templates_;
   common_chat_templates_inputs inputs_;
   const ChatManners& manners_;
-  std::string needed_;
+  common_json needed_;
   bool is_forced_;
   bool may_refuse_;
   std::set<std::pair<std::string, std::string>> required_;  ///< the tool, and its argument

@@ -356,15 +356,15 @@ TEST(CallGrammar, AToolWithAnInvalidSchemaKeepsTheNamesOfItsArguments) {
 }
 
 TEST(CallGrammar, ANodeCanDemandAnOptionalArgument) {
-  const auto takes = [](const std::string& needed, const char* arguments) {
-    const std::string wish = R"(,"murmur_calls":{"needed":")" + needed + "\"}";
+  const auto takes = [](const std::string& name, const char* arguments) {
+    const std::string wish = R"(,"murmur_calls":{"needed":{")" + name + R"(":"b"}})";
     const std::string tool = offering(R"({"properties":{"a":{},"b":{}}})", wish.c_str());
     return grammar_takes(all_shipped().at(kGranite).chat({kAsks}, tool.c_str()),
                          granite_call(arguments), true);
   };
-  EXPECT_FALSE(takes("b", R"({"a": 1})"));
-  EXPECT_TRUE(takes("b", R"({"a": 1, "b": 2})"));
-  EXPECT_TRUE(takes("c", R"({"a": 1})"));
+  EXPECT_FALSE(takes("sky", R"({"a": 1})"));
+  EXPECT_TRUE(takes("sky", R"({"a": 1, "b": 2})"));
+  EXPECT_TRUE(takes("sea", R"({"a": 1})"));
 }
 
 TEST(CallGrammar, ThePromptShowsAllToolsWhicheverMayBeCalled) {

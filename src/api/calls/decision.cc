@@ -121,7 +121,9 @@ std::optional<Choice> Decision::first_choice(Questions& questions) {
   if (!sources) { return std::nullopt; }
   if (sources->empty()) { return Choice(); }
   return fitting(readers_, Fit::Possible, questions).transform([this](const Names& tools) {
-    return look_ = {Choice::Kind::Calls, tools};
+    const bool is_safe = std::ranges::find_first_of(tools, changers_) == tools.end();
+    return is_safe ? Choice{.kind = Choice::Kind::Calls, .tools = tools, .is_look = true}
+                   : Choice();
   });
 }
 
@@ -149,7 +151,7 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
   return std::ranges::any_of(schema.child("required").entries(), [&](const Field& required) {
     const std::string_view name = required.if_text().value_or("");
     const Field value = arguments.root().child(name);
-    const std::string_view text = value.if_text().value_or(value.json());
+    const std::string text(value.if_text().value_or(value.json()));
     return (value.is_text() || value.if_number()) && !is_in(conversation_, text) &&
            (intent_ != Intent::Question || !may_come_from(conversation_, text, !value.is_text())) &&
            !schema.child("properties").child(name).child("enum").exists();
@@ -277,8 +279,11 @@ std::optional<Choice> Decision::checked(const Choice& tried, const Call& call, c
   if (!target.texts.empty()) { return checked_thing(tried, call, tool, questions); }
   if (!target.is_bare || is_spelt_out || tried.may_be_bare) { return tried; }
   // A program may apply a call that names nothing to whatever it has, or to all of it.
-  if (!tried.needed.empty()) { return only_words(); }
-  return Choice{.kind = Choice::Kind::Calls, .tools = changers_, .needed = target.naming_key};
+  if (!tried.unnamed.empty()) { return only_words(); }
+  return Choice{.kind = Choice::Kind::Calls,
+                .tools = changers_,
+                .unnamed = call.name,
+                .needed = target.naming_key};
 }
 
 std::optional<Choice> Decision::checked_thing(const Choice& tried, const Call& call,
@@ -287,12 +292,12 @@ std::optional<Choice> Decision::checked_thing(const Choice& tried, const Call& c
   const std::string& name = target.texts.front();
   const bool is_said = is_in(folded(message_), name);
   // The model would have named nothing. That was right, unless the user speaks of another thing.
-  if (!tried.needed.empty() && is_said != is_in(programs_texts_, name)) {
+  if (call.name == tried.unnamed && is_said != is_in(programs_texts_, name)) {
     const std::optional<bool> names_nothing =
         is_said ? questions.is_word_of(tool, name) : questions.may_be_meant(name, message_);
     if (!names_nothing) { return std::nullopt; }
     if (!*names_nothing) { return is_said ? tried : only_words(); }
-    return Choice{.kind = Choice::Kind::Calls, .tools = {call.name}, .may_be_bare = true};
+    return Choice{.kind = Choice::Kind::Calls, .tools = changers_, .may_be_bare = true};
   }
   if (is_said) { return tried; }
   const auto is_meant =
@@ -307,7 +312,7 @@ std::optional<Choice> Decision::after(const Choice& tried, const std::vector<Cal
   for (const Call& call : calls) {
     const auto tool = std::ranges::find(tools_, call.name, name_of);
     if (tool == tools_.end()) { continue; }
-    if (tried.kind == Choice::Kind::Calls && tried == look_) {
+    if (tried.is_look) {
       if (lacks_a_fact(call, *tool)) { return Choice(); }  // it may rather ask the user
       continue;
     }

@@ -22,10 +22,12 @@ struct Choice {
   std::vector<std::string> tools = {};  ///< for Calls
   std::string note = {};                ///< for the model, after the last message
   std::string doubted = {};             ///< the tool to return to, if none of the others is better
-  std::string needed = {};              ///< for Calls: an optional argument that must be written
-  bool may_be_bare = false;             ///< for Calls: the message is known to name no thing
-  bool may_guess = false;               ///< for Calls: nothing has warned it of made-up arguments
-  bool is_prose = false;                ///< for Words: the model may not write its call as JSON
+  std::string unnamed = {};  ///< for Calls: a tool that must now get the argument `needed`
+  std::string needed = {};
+  bool is_look = false;      ///< for Calls: the first attempt, with tools that fit a question
+  bool may_be_bare = false;  ///< for Calls: the message is known to name no thing
+  bool may_guess = false;    ///< for Calls: nothing has warned it of made-up arguments
+  bool is_prose = false;     ///< for Words: the model may not write its call as JSON
 
   friend bool operator==(const Choice&, const Choice&) = default;
 };
@@ -79,7 +81,6 @@ class Decision {
   Names readers_;  // a tool of unclear effect is in both lists
   Names changers_;
   Names harmless_;  // the readers that are no changers
-  Choice look_;     // the first choice for a question
 };
 
 }  // namespace murmur::calls

@@ -74,12 +74,14 @@ std::string Exchange::wishes(const std::vector<std::string>& only) const {
   out.begin_object().key("only").begin_array();
   for (const std::string& it : only) { out.value(it); }
   out.end_array().member("may_refuse", demanded_.empty()).member("prose", choice_.is_prose);
-  out.member("words", choice_.kind == Choice::Kind::Words).member("needed", choice_.needed);
+  out.member("words", choice_.kind == Choice::Kind::Words);
+  out.key("needed").begin_object().member(choice_.unnamed, choice_.needed).end_object();
   return out.member("greedy", means_.has_default_temperature).end_object().take();
 }
 
 Exchange::Step Exchange::write(Choice choice) {
-  choice_ = std::move(choice);
+  constexpr int kAttemptsMax = 8;
+  choice_ = ++attempts_ < kAttemptsMax ? std::move(choice) : Choice{Choice::Kind::Words};
   std::vector<std::string> only = choice_.tools;
   MemberEdit edit;
   const bool may_call = is_offered_ && choice_.kind != Choice::Kind::Words;

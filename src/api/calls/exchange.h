@@ -83,7 +83,8 @@ class Exchange {
   std::optional<ForcedCall> by_schema_;
   std::optional<Answer> answer_;
   std::optional<std::size_t> cached_tokens_;  // of the first attempt
-  bool has_warned_ = false;                   // of a repeated call
+  int attempts_ = 0;
+  bool has_warned_ = false;  // of a repeated call
 };
 
 }  // namespace murmur::calls

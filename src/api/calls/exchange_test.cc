@@ -395,6 +395,20 @@ TEST(Decision, AToolOfUnclearEffectIsNeverForcedOnAQuestion) {
   EXPECT_EQ(played("mostly", "hardly").got, "Perhaps.");
 }
 
+TEST(Decision, ALookIsNotForcedBesideAFittingToolOfUnclearEffect) {
+  const Played played(chat("Is it shut?"), kHelped, {{"Yes."}},
+                      {{"Is", "question"}, {"unlock: ", "mostly"}});
+  EXPECT_EQ(played.choice_of(0), "auto[]");
+}
+
+TEST(Decision, ALookThatLacksAFactIsNotTriedWithoutEnd) {
+  std::string request = chat("Is it shut?");
+  request.insert(request.find(R"("name":"look")"), R"("parameters":{"required":["at"]},)");
+  const Attempt look{.calls = {{"c", "look", R"({"at":"d-17"})"}}};
+  const Played played(request, kHelped, {look, {.calls = {kUnlock}}, look}, {{"Is", "question"}});
+  EXPECT_EQ(played.got, R"(look{"at":"d-17"})");
+}
+
 TEST(Decision, AModelThatHasToMakeUpWhatItLooksUpMayAskForIt) {
   const auto got = [](const std::string& message, const std::string& arguments) {
     return Played(R"({"messages":[{"role":"user","content":")" + message + R"("}],"tools":[
@@ -429,7 +443,9 @@ TEST(Decision, ACallThatNamesNothingMustNameAThing) {
          {"Text: Pauses a player\nWord: film", "no"},
          {"Text: Pauses a player\nWord: Spieler", "yes"}});
   };
-  EXPECT_EQ(played("Pause the film", "film").sent.at(1).at("murmur_calls").at("needed"), "name");
+  EXPECT_EQ(
+      played("Pause the film", "film").sent.at(1).at("murmur_calls").at_pointer("/needed/pause"),
+      "name");
   EXPECT_EQ(played("Pause the film", "film").got, R"(pause{"name":"film"})");
   EXPECT_EQ(played("Pause the film", "Radio").got, "No.");
   EXPECT_EQ(played("Pause the film", "").got, "No.");
