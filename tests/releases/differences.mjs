@@ -17,4 +17,13 @@ const ofDeletions = ['e9b1048e', 'fb60c898', 'c13eabf5', '50c2586a', '7efe4820']
   words: '`murmur.remains` may now be empty',
 }));
 
-export const differences = [...ofFirst, ...ofDeletions];
+const lostOfKeys = /^GET \/murmur\/keys: \.(members|answered|failures|keys\[\]\.holders)/;
+const lostOfPeers = /\.members\[\]\.(murmur|trusted|accepts_bulk):/;
+const all = ['05948b8', 'd08a5db', '3de47935', ...ofDeletions.map(({ release }) => release)];
+const ofGossip = all.flatMap((release) => [
+  { release, part: 'routes', facts: lostOfKeys, words: '`holders`' },
+  { release, part: 'routes', facts: lostOfPeers, words: '`accepts_bulk`' },
+  { release, part: 'commands', facts: lostOfPeers, words: '`accepts_bulk`' },
+]);
+
+export const differences = [...ofFirst, ...ofDeletions, ...ofGossip];

@@ -19,7 +19,8 @@ const char* const kChunk = R"({"choices":[{"delta":{},"finish_reason":"stop"}],"
     {"proposals":[
       {"node":"node-3","model":"tiny-3","class":"refine","own":false,"outcome":"done","text":"Elbe","tokens":5,
        "queue_wait_ms":1200,"ttft_ms":1400,"tokens_per_s":8.44,"bytes_sent":900,"bytes_received":2100}]}],
-  "aggregation":{"class":"aggregate","node":"node-1","model":"tiny-1","tokens":20,"ttft_ms":80,"tokens_per_s":90},
+  "aggregations":[{"class":"aggregate","node":"node-1","model":"tiny-1","own":true,"outcome":"done",
+    "tokens":20,"ttft_ms":80,"tokens_per_s":90}],
   "bytes_sent":1210,"bytes_received":2100}})";
 
 Answer the_answer() {
@@ -46,8 +47,8 @@ TEST(Report, TheTableHasARowPerGenerationAndShowsFailures) {
 TEST(Report, TheTableHasEverySynthesisAndCountsWhatTheTraceOmits) {
   Answer answer;
   answer.report = parse_answer_event(R"({"murmur":{"path":"synthesis","omitted":7,"aggregations":[
-      {"node":"attic","model":"big","class":"aggregate","own":false,"bytes_sent":400},
-      {"node":"desk","model":"big","class":"aggregate","own":true}]}})")
+      {"node":"attic","model":"big","class":"aggregate","outcome":"done","bytes_sent":400},
+      {"node":"desk","model":"big","class":"aggregate","outcome":"done","own":true}]}})")
                       ->report;
   EXPECT_EQ(report_table(answer, 120),
             "node   model  layer  class      tokens  queue wait  ttft  tokens/s  bytes\n"

@@ -333,7 +333,10 @@ Result<void> choose_encoding(BatchInput& input, std::string_view start) {
       input.file.each_line([&](std::string_view line) { add_telling_sample(line, sample); });
   const std::string guess = guess_encoding(sample);
   if (guess.empty()) { return read; }
-  input.task->encoding = guess;
+  // A stored batch is found by its task, which names no encoding that the node takes by itself.
+  if (guess != kWesternEncoding || guess != sheet::encoding_by_start(start)) {
+    input.task->encoding = guess;
+  }
   input.remarks.push_back("its encoding is a guess (" + guess +
                           "); if letters are wrong, give the right one with --encoding");
   return read;

@@ -66,17 +66,15 @@ TEST(PeersTable, ShowsThisNodeThenLivingMembersThenTheOthers) {
       joined(peers_lines(cluster(), {.columns = 120})),
       "cluster of zoo: 4 members, 2 alive, 1 suspect, 1 left; encrypted; gossip 1.2 kB sent, 870 B "
       "received\n"
-      "   name    address        state      model         tokens/s  best at      queue   rho      "
+      "   name    address        state      model       tokens/s  best at      queue   rho      "
       "rtt  last seen\n"
-      "*  zoo     10.0.0.8:7946  ● alive    qwen3-0.6b          31  numbers 82%      3  0.31       "
-      " "
+      "*  zoo     10.0.0.8:7946  ● alive    qwen3-0.6b        31  numbers 82%      3  0.31        "
       "-          -\n"
-      "   agent   10.0.0.9:7946  ● alive    (no model)           -  -                -     -       "
-      " "
+      "   agent   10.0.0.9:7946  ● alive    (no model)         -  -                -     -        "
       "-          -\n"
-      "   cellar  10.0.0.8:7946  ◐ suspect  qwen3-0.6b          31  numbers 82%      3  0.31  0.42 "
+      "   cellar  10.0.0.8:7946  ◐ suspect  qwen3-0.6b        31  numbers 82%      3  0.31  0.42 "
       "ms     0.40 s\n"
-      "   gone    10.0.0.8:7946  ○ left     qwen3-0.6b          31  numbers 82%      -  0.31  0.42 "
+      "   gone    10.0.0.8:7946  ○ left     qwen3-0.6b        31  numbers 82%      -  0.31  0.42 "
       "ms     0.40 s\n");
 }
 

@@ -280,7 +280,7 @@ void Membership::accept_alive(Instant now, Member& member, const gossip::Alive& 
   }
 }
 
-/// Returns whether a member without stamps has another address now, as after a power cut. Anybody
+/// Returns whether a member has another address now, in a view without signatures. Anybody
 /// can repeat its record, so a living member is asked to prove that it is still where it was.
 bool Membership::has_moved(Instant now, Member& member, const gossip::Alive& claim, Effects& out) {
   const auto owner = claimed_owner(claim.meta);

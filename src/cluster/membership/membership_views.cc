@@ -41,12 +41,7 @@ void Membership::take_view(Instant now, const gossip::PushPull& theirs, const Ex
   for (const Handover& handover : decode_handovers(theirs.user_state, NameBook::kHandoversMax)) {
     guard_.hear(handover, out);
   }
-  // This node's own entry comes last: the answer to an outdated one depends on the other members.
-  for (const bool is_own : {false, true}) {
-    for (const NodeEntry& entry : theirs.nodes) {
-      if (view_.is_self(entry.name) == is_own) { merge(now, entry, out); }
-    }
-  }
+  for (const NodeEntry& entry : theirs.nodes) { merge(now, entry, out); }
   if (exchange == nullptr || !exchange->joins) { return; }
   const bool understood =
       std::any_of(theirs.nodes.begin(), theirs.nodes.end(), [this](const NodeEntry& entry) {
