@@ -358,7 +358,7 @@ TEST(CallGrammar, AToolWithAnInvalidSchemaKeepsTheNamesOfItsArguments) {
 TEST(CallGrammar, ANodeCanDemandAnOptionalArgument) {
   const auto takes = [](const std::string& name, const char* arguments) {
     const std::string wish = R"(,"murmur_calls":{"needed":{")" + name + R"(":"b"}})";
-    const std::string tool = offering(R"({"properties":{"a":{},"b":{}}})", wish.c_str());
+    const std::string tool = offering(R"({"properties":{"a":{},"b":{}}})", wish);
     return grammar_takes(all_shipped().at(kGranite).chat({kAsks}, tool.c_str()),
                          granite_call(arguments), true);
   };

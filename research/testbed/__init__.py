@@ -1,1 +1,1 @@
-"""Nodes, hosts, links and statistics for the scripts and the study. It needs only the standard library."""
+"""Nodes, hosts, links and statistics for all of research/. It needs only the standard library."""
