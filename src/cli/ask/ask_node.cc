@@ -25,8 +25,7 @@ Result<Answer, AskFailure> conclude(const Response& response, AnswerReader& read
   if (response && response->status != 200) {
     return AskFailure{.message = refusal_text(*response),
                       .status = response->status,
-                      .code = error_member(response->body, "code"),
-                      .param = error_member(response->body, "param")};
+                      .code = error_member(response->body, "code")};
   }
   if (!response && !reader.began()) { return AskFailure{response.error().message, true}; }
   Result<Answer> answer = reader.finish();

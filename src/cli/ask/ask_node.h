@@ -17,7 +17,6 @@ struct AskFailure {
   bool unreachable = false;  ///< there was no answer at all
   unsigned status = 0;       ///< of the node's refusal; 0: there was none
   std::string code = {};     ///< in its error object
-  std::string param = {};    ///< likewise
 };
 
 /// Returns why a node refused a request, and what the user can do.

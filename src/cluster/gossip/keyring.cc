@@ -31,21 +31,6 @@ Result<void> Keyring::add(const Key& key) {
   return {};
 }
 
-Result<void> Keyring::use(const Key& key) {
-  const auto found = std::find(keys_.begin(), keys_.end(), key);
-  if (found == keys_.end()) { return Error{"the key is not in the keyring: add it first"}; }
-  std::rotate(keys_.begin(), found, found + 1);
-  return {};
-}
-
-Result<void> Keyring::remove(const Key& key) {
-  const auto found = std::find(keys_.begin(), keys_.end(), key);
-  if (found == keys_.end()) { return {}; }
-  if (found == keys_.begin()) { return Error{"the key is the primary: use another one first"}; }
-  keys_.erase(found);
-  return {};
-}
-
 namespace {
 
 /// Padded fills the plaintext up to 16 bytes (PKCS7). Only agents at protocol level 1 send that.

@@ -32,8 +32,7 @@ class Key {
 };
 
 /// The keys of a cluster (memberlist's Keyring). The first one, the primary, encrypts; each can
-/// decrypt. To change a key without a gap, add the new one everywhere, then use it everywhere, then
-/// remove the old one. Errors are texts for the operator who asked for the change.
+/// decrypt.
 class Keyring {
  public:
   static constexpr std::size_t kKeysMax = 16;
@@ -47,10 +46,6 @@ class Keyring {
   /// Adds `key` as the last one, which makes it the primary of an empty ring. It may be in the ring
   /// already. The error says that the ring is full.
   [[nodiscard]] Result<void> add(const Key& key);
-  /// Makes `key` the primary. The error says that it is not in the ring.
-  [[nodiscard]] Result<void> use(const Key& key);
-  /// Takes `key` out, if it is in the ring. The error says that it is the primary.
-  [[nodiscard]] Result<void> remove(const Key& key);
 
   friend bool operator==(const Keyring&, const Keyring&) = default;
 

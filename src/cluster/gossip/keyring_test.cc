@@ -28,31 +28,10 @@ TEST(Key, HasALengthOfAes) {
   EXPECT_NE(key_of('k', 24), key_of('k', 32));
 }
 
-TEST(Keyring, IsRotatedByAddingUsingAndRemoving) {
-  Keyring ring = ring_of("a");
-  ASSERT_TRUE(ring.add(key_of('b')).has_value());
-  EXPECT_EQ(letters_of(ring), "ab");
-  ASSERT_TRUE(ring.use(key_of('b')).has_value());
-  EXPECT_EQ(letters_of(ring), "ba");
-  EXPECT_EQ(ring.primary(), key_of('b'));
-  ASSERT_TRUE(ring.remove(key_of('a')).has_value());
-  EXPECT_EQ(letters_of(ring), "b");
-}
-
-TEST(Keyring, KeepsTheOrderOfTheOthers) {
+TEST(Keyring, KeepsItsOrder) {
   Keyring ring = ring_of("abcd");
-  ASSERT_TRUE(ring.use(key_of('c')).has_value());
-  EXPECT_EQ(letters_of(ring), "cabd");
   ASSERT_TRUE(ring.add(key_of('a')).has_value());  // it is in the ring already
-  EXPECT_EQ(letters_of(ring), "cabd");
-}
-
-TEST(Keyring, RefusesToRemoveThePrimaryOrToUseAnUnknownKey) {
-  Keyring ring = ring_of("ab");
-  EXPECT_TRUE(ring.remove(key_of('a')).has_error());
-  EXPECT_TRUE(ring.use(key_of('z')).has_error());
-  EXPECT_TRUE(ring.remove(key_of('z')).has_value());
-  EXPECT_EQ(letters_of(ring), "ab");
+  EXPECT_EQ(letters_of(ring), "abcd");
 }
 
 TEST(Keyring, HasALimit) {

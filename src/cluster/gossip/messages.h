@@ -90,12 +90,11 @@ struct Dead {
   std::string_view node;
   std::string_view from;
   /// The node's signature of its goodbye: kSignatureBytes, or empty. This field is Murmur's own.
-  /// Serf's agents and earlier releases skip it, and pass the message on without it.
+  /// Serf's agents skip it.
   std::string_view signature = {};
 };
 
-/// The content that memberlist carries for its delegate: a Serf message (serf_messages.h) or one of
-/// ours.
+/// The content that memberlist carries for its delegate: a note of one node to another.
 struct User {
   std::string_view bytes;
 };

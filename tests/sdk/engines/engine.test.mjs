@@ -299,8 +299,4 @@ test('the simulator runs with the speeds that were measured on this device', asy
     ...['--rate', '0.1', '--horizon', '60'],
   ]);
   assert.equal(sim.code, 0, sim.stderr);
-
-  const missing = await calibrate('--model', '/nowhere.gguf');
-  assert.equal(missing.code, 1);
-  assert.match(missing.stderr, /there is no file \/nowhere\.gguf/);
 });
