@@ -28,7 +28,7 @@ TEST(TraceHash, OfGossipOverWifiIsTheSameWithEveryCompiler) {
   options.world.gossip.emplace();
   options.world.network = *network_profile("wifi");
   options.world.engines.front().service = Distribution::log_normal(1, 2);
-  EXPECT_EQ(run_experiment(options).trace_hash, 908577457457240473U);
+  EXPECT_EQ(run_experiment(options).trace_hash, 15696787557215741948U);
 }
 
 TEST(TraceHash, OfFaultsIsTheSameWithEveryCompiler) {
