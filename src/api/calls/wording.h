@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-// What a decision reads from the words of a message, without asking the model.
+// These functions examine the words of a message for a decision. They do not ask the model.
 
 namespace murmur::calls {
 
