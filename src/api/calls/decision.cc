@@ -63,6 +63,7 @@ Decision::Decision(const Field& request) : tools_(allowed_tools(request)) {
     const auto role = message.child("role").if_text();
     conversation_ += folded(text) + '\n';
     if (role != "user" && role != "assistant") { programs_texts_ += folded(text) + '\n'; }
+    if (role == "user" || role == "tool") { given_ += folded(text) + '\n'; }
     if (role == "user") {
       previous_ = std::exchange(message_, text);
       follows_question_ = has_asked;
@@ -153,7 +154,8 @@ bool Decision::lacks_a_fact(const Call& call, const Field& tool) const {
     const Field value = arguments.root().child(name);
     const std::string text(value.if_text().value_or(value.json()));
     return (value.is_text() || value.if_number()) && !is_in(conversation_, text) &&
-           (intent_ != Intent::Question || !may_come_from(conversation_, text, !value.is_text())) &&
+           (intent_ != Intent::Question ||
+            !may_come_from(value.is_text() ? conversation_ : given_, text, !value.is_text())) &&
            !schema.child("properties").child(name).child("enum").exists();
   });
 }

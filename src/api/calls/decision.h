@@ -74,6 +74,7 @@ class Decision {
   std::string previous_;           // the user's message before the last
   std::string message_;            // the user's last
   std::string conversation_;       // all texts, in lower case
+  std::string given_;              // only the user's messages and the tools' results, likewise
   std::string programs_texts_;     // likewise, the instructions and the tools' results
   bool follows_question_ = false;  // of the model's
   std::vector<Call> earlier_;      // since that message

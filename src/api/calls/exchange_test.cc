@@ -411,7 +411,9 @@ TEST(Decision, ALookThatLacksAFactIsNotTriedWithoutEnd) {
 
 TEST(Decision, AModelThatHasToMakeUpWhatItLooksUpMayAskForIt) {
   const auto got = [](const std::string& message, const std::string& arguments) {
-    return Played(R"({"messages":[{"role":"user","content":")" + message + R"("}],"tools":[
+    return Played(R"({"messages":[{"role":"system","content":"It is 9 May."},
+        {"role":"user","content":")" +
+                      message + R"("}],"tools":[
         {"function":{"name":"look","parameters":{"required":["city","days"]}}}]})",
                   kHelped, {{.calls = {{"c", "look", arguments}}}, {"Where?"}},
                   {{"Rain", "question"}})
