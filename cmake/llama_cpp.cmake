@@ -55,7 +55,7 @@ block()
   add_subdirectory(${murmur_llama_cpp} ${CMAKE_BINARY_DIR}/llama.cpp EXCLUDE_FROM_ALL)
 endblock()
 unset(ENV{GIT_DIR})
-foreach(target ggml ggml-cpu llama llama-common server-context)
+foreach(target ggml ggml-cpu llama llama-common server-context llama-server-impl)
   target_include_directories(${target} PRIVATE ${murmur_patches})  # for murmur_hooks.h
 endforeach()
 include(cmake/llama_cpp_units.cmake)

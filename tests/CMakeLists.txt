@@ -15,6 +15,11 @@ add_test(NAME patched_copy
 set_tests_properties(patched_copy PROPERTIES LABELS python)
 murmur_test_timeout(120 patched_copy)
 
+add_test(NAME patch_limits
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/patch_limits_test.py)
+set_tests_properties(patch_limits PROPERTIES LABELS style)
+murmur_test_timeout(120 patch_limits)
+
 # The training's questions and panels, which need no PyTorch.
 add_test(NAME skills
   COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tools/train/skills_test.py)

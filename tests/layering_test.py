@@ -44,9 +44,9 @@ IMPURE_CODE = [
 ]
 # A header of the system is any "NAME.h" that no library owns, and Asio's parts for one system.
 LIBRARY_HEADER = re.compile(
-    r"(unicode|openssl|curl|spdlog|libxml|uchardet|cld2|toml\+\+|gtest)/"
+    r"(unicode|openssl|curl|spdlog|libxml|compact_enc_det|cld2|toml\+\+|gtest)/"
     r"|stb/stb_image\.h|md4c\.h|immintrin\.h|src/unicode\.h"
-    r"|(common|json-schema-to-grammar|reasoning-budget)\.h"
+    r"|(common|mtmd|ops|repack|vec|json-schema-to-grammar|reasoning-budget)\.h"
     r"|(zlib|zstd|zip|gumbo|sqlite3|utf8proc|murmur_\w+|json|((src/)?llama|chat|ggml|server)[\w-]*)"
     r"\.h$"
 )

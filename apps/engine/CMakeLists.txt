@@ -60,7 +60,7 @@ if(MURMUR_BUNDLED_ENGINE)
 
   add_subdirectory(lend)
 
-  add_library(murmur_engine_partners OBJECT partners.cc side_questions.cc
+  add_library(murmur_engine_partners OBJECT partners.cc side_questions.cc slot_observer.cc slot_rules.cc
     guessing/call.cc guessing/guesser.cc guessing/guesses.cc guessing/vocabulary.cc
     guessing/head.cc guessing/sources.cc guessing/tool_calls.cc guessing/worth.cc guessing/writing.cc
     states/ahead.cc states/exchange.cc states/keeper.cc states/slots.cc states/state_file.cc
@@ -110,7 +110,8 @@ if(MURMUR_TESTS AND MURMUR_BUNDLED_ENGINE)
 
   add_executable(engine_chat_test engine_chat_test.cc chat_manners_test.cc giving_way_test.cc
     guessing/guessing_test.cc guessing/tool_calls_test.cc
-    hooks_test.cc pictures_test.cc products_test.cc together/together_test.cc)
+    hooks_test.cc pictures_test.cc products_test.cc slot_rules_test.cc states/slots_test.cc
+    together/together_test.cc)
   murmur_unity_build(engine_chat_test)
   target_link_libraries(engine_chat_test PRIVATE murmur_flags murmur_engine_chat
     murmur_engine_threads murmur_engine_partners server-context GTest::gtest_main)

@@ -1,6 +1,6 @@
 // Makes llama.cpp's server answer a request that it cannot read, or whose text is too long, with
 // 400. Alone it answers many of them with 500, and clients repeat such a request.
-#include <murmur_hooks.h>
+#include <murmur_server.h>
 #include <server-context.h>
 
 #include <array>
@@ -61,9 +61,13 @@ void adapt_routes(server_routes& routes) {
   count_open_requests(routes);
   partners::adapt(routes);
   states::adapt(routes);
-  side_questions::adapt(routes);
   read_contexts(routes);
   tell_of_cut_pairs(routes);
+}
+
+void add_routes(const server_routes& routes, const hooks::AddRoute& add) {
+  states::add_routes(routes, add);
+  side_questions::add_route(routes, add);
 }
 
 common_json format_error(const std::string& message, int type) {
@@ -76,6 +80,7 @@ common_json format_error(const std::string& message, int type) {
 
 void install_error_hooks() {
   hooks::adapt_routes.set(adapt_routes);
+  hooks::add_routes.set(add_routes);
   hooks::format_error.set(format_error);
 }
 

@@ -2,7 +2,7 @@
 #include <chat.h>
 #include <json.h>
 #include <llama.h>
-#include <murmur_hooks.h>
+#include <murmur_server.h>
 #include <server-common.h>
 
 #include <algorithm>
@@ -116,9 +116,9 @@ void ControlTokens::add_words(std::string words, bool add_special,
   const std::size_t before = tokens.size();
   tokens.resize(before + words.size() + 2);
   const int added =
-      llama_tokenize(vocab_, words.data(), static_cast<int>(words.size()),
-                            tokens.data() + before, static_cast<int>(words.size()) + 2, add_special,
-                            /*parse_special=*/false);
+      llama_tokenize(vocab_, words.data(), static_cast<int>(words.size()), tokens.data() + before,
+                     static_cast<int>(words.size()) + 2, add_special,
+                     /*parse_special=*/false);
   tokens.resize(before + static_cast<std::size_t>(added > 0 ? added : 0));
 }
 
@@ -647,8 +647,8 @@ void check_download() {
 }
 
 int32_t tokenize_marked(const llama_vocab* vocab, const char* text, int32_t size,
-                              llama_token* tokens, int32_t tokens_max, bool add_special,
-                              bool parse_special) {
+                        llama_token* tokens, int32_t tokens_max, bool add_special,
+                        bool parse_special) {
   const std::string_view whole(text, static_cast<std::size_t>(size));
   if (!parse_special || !ControlTokens::has_marks(whole)) {
     return llama_tokenize(vocab, text, size, tokens, tokens_max, add_special, parse_special);

@@ -4,7 +4,7 @@
 #include <ggml-backend.h>
 #include <gtest/gtest.h>
 #include <llama-cpp.h>
-#include <murmur_hooks.h>
+#include <murmur_server.h>
 #include <server-context.h>
 
 #include <array>
@@ -135,6 +135,17 @@ TEST(Hooks, APairToRerankIsCutAtTheLimit) {
   int count = 2;
   ASSERT_TRUE(take_pair_limit(count, arguments.data()));
   EXPECT_LE(tokens(), 12U);
+}
+
+TEST(Hooks, ThePenaltyOnAnAnswerSparesThePromptAndYieldsToAnyOther) {
+  const std::function<bool()> stays = [] { return false; };
+  for (const float other : {0.0F, 0.5F}) {
+    server_task task(SERVER_TASK_TYPE_COMPLETION);
+    task.params.sampling.penalty_freq = other;
+    EXPECT_FALSE(take_task(task, {{}, {}, "", "", "", {}, stays}, {{"answer_penalty", 1.5}}, {}));
+    EXPECT_EQ(task.params.sampling.penalty_present, other == 0 ? 1.5F : 0);
+    EXPECT_EQ(task.params.penalises_prompt, other != 0);
+  }
 }
 
 TEST(SavedState, ANegativePositionIsRefused) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "computing_routes.h"
+#include "states/keeper.h"
 
 namespace murmur {
 namespace {
@@ -36,6 +37,20 @@ void read_contexts(server_routes& routes) {
       return handler(request);
     };
   }
+}
+
+bool take_task(server_task& task, const server_http_req& request, const common_json& body,
+               const common_params& params) {
+  task.params.job = request.job;
+  common_params_sampling& it = task.params.sampling;
+  const bool has_other = it.penalty_present != 0 || it.penalty_freq != 0 ||
+                         it.penalty_repeat != 1 || it.dry_multiplier != 0;
+  if (const float penalty = json_value(body, "answer_penalty", 0.0F); penalty != 0 && !has_other) {
+    it.penalty_present = penalty;
+    it.penalty_last_n = std::max(params.n_ctx, 32768);
+    task.params.penalises_prompt = false;
+  }
+  return states::prepare(task, request);
 }
 
 }  // namespace murmur

@@ -1,12 +1,11 @@
 #pragma once
 
+#include <murmur_server.h>
+
 #include <cstdint>
 #include <memory>
 
 #include "answers/prompt/job_context.h"
-
-struct common_params;  // NOLINT(readability-identifier-naming): llama.cpp's
-struct server_routes;  // NOLINT(readability-identifier-naming): llama.cpp's
 
 namespace murmur {
 
@@ -36,5 +35,10 @@ bool note_listener(const common_params& params);
 /// Gives each request that computes its Job. Unless only the node can reach the server, a request
 /// may say no more than that it is background work. Call it after all other changes to the routes.
 void read_contexts(server_routes& routes);
+/// Gives a task its request's Job, and obeys the field `answer_penalty`. That is vLLM's
+/// presence_penalty: it counts all written tokens, and no others. Any other penalty replaces it.
+/// Returns true if the task is only to be read ahead.
+bool take_task(server_task& task, const server_http_req& request, const common_json& body,
+               const common_params& params);
 
 }  // namespace murmur

@@ -1,7 +1,6 @@
 #include "partners.h"
 
 #include <llama-model.h>
-#include <murmur_prompt_hooks.h>
 #include <server-context.h>
 
 #include <algorithm>
@@ -54,19 +53,6 @@ Server& server() {
   return *one;
 }
 
-void make_room(common_params& params) {
-  constexpr auto kStep = static_cast<std::int32_t>(guessing::kLineMax + 1);
-  Server& it = server();
-  it.guesses = it.guesses && params.sleep_idle_seconds <= 0 && !params.speculative.has_dft() &&
-               std::min(params.n_batch, params.n_ubatch) >= kStep;
-  if (!it.guesses) { return; }
-  it.load_mode = params.load_mode;
-  params.load_mtp = params.load_mtp || it.head_path == params.model.path;
-  params.n_outputs_max = std::max(params.n_outputs_max, kStep);
-  params.n_outputs_max_per_seq = std::max(params.n_outputs_max_per_seq, kStep);
-  hooks::recurrent_guesses = engine::kRecurrentGuesses;
-}
-
 llama_model_ptr load_on_processor(const std::string& path) {
   static std::array<ggml_backend_dev_t, 1> no_devices{};
   llama_model_params settings = llama_model_default_params();
@@ -115,70 +101,6 @@ void note_devices(Server& it, const llama_model* weights) {
   it.gpu_percent = on_gpu == 0 ? 0 : ((100 * on_gpu) + all - 1) / all;
 }
 
-void note_context(llama_model* weights, llama_context* context, const common_params& params) {
-  Server& it = server();
-  note_devices(it, weights);
-  const bool is_for_node = note_listener(params);
-  if (is_for_node && !it.has_lenders && params.sleep_idle_seconds <= 0) {
-    side_questions::use(weights, params);
-  }
-  const bool is_as_in_file =
-      params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
-  if (is_for_node && is_as_in_file && params.sleep_idle_seconds <= 0 &&
-      llama_n_ubatch(context) >= together::kStepMax && together::can_be_shared(weights)) {
-    it.model = {weights, context, common_context_params_to_llama(params)};
-    it.model.settings.n_rs_seq = llama_n_rs_seq(context);
-  }
-  if (!it.guesses || llama_get_memory(context) == nullptr || llama_model_has_encoder(weights)) {
-    return;
-  }
-  it.threads = llama_n_threads(context);
-  if (it.gpu_percent > 0) {  // its owner may have set these to avoid a driver's fault
-    it.drafting.flash_attn_type = params.flash_attn_type;
-    it.drafting.n_ubatch = llama_n_ubatch(context);
-  }
-  it.shop.model = weights;
-  it.shop.context = context;
-  it.shop.keeps_calls = params.cache_ram_mib != 0;
-  it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
-                          (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
-  llama_set_embeddings(context, false);
-  // Patch 0020 keeps a sliding window's cells in order, unless slots share them or they shift.
-  const bool cells_move = params.kv_unified || params.ctx_shift || params.n_cache_reuse > 0;
-  if (llama_model_n_swa(weights) == 0 || !cells_move) {
-    it.shop.exact_guesses = guessing::exact_guesses_of(context);
-  }
-  if (it.gpu_percent > 0 && !it.shop.is_forced) {
-    it.shop.costs = guessing::measure_steps(context);
-  }
-  llama_set_embeddings(context, params.embedding);
-  std::fprintf(
-      stderr, "guessing: for %s\n",
-      it.shop.exact_guesses > 0 ? "all requests" : "requests without a seed, above temperature 0");
-  if (!it.small_model_path.empty()) { load_small_model(it); }
-  if (!it.head_path.empty()) { load_head(it, context, params); }
-}
-
-std::int32_t plan_step(const hooks::PromptStep& step) {
-  Server& it = server();
-  const Job none;
-  const Job& job = step.job != nullptr ? *step.job : none;
-  it.planned = job.reading.lock();
-  const std::int32_t end = it.planned ? it.planned->plan_step(step) : 0;
-  // A member that helps to read can guess only afterwards.
-  if (const auto writing = job.writing.lock(); writing && end == 0 && step.end > 0) {
-    writing->members().call({step.tokens, static_cast<std::size_t>(step.end)});
-  }
-  // Short steps soon give every lender work (patch 0102).
-  if (it.has_lenders && it.gpu_percent == 0 && step.position < step.end) {
-    const auto ends = together::step_ends(static_cast<std::uint32_t>(step.position),
-                                          static_cast<std::uint32_t>(step.end), together::kStepMin,
-                                          step.checkpoints);
-    return static_cast<std::int32_t>(ends.front());
-  }
-  return end;
-}
-
 std::shared_ptr<Writing> writing_of(int task, const Job* job) {
   Server& it = server();
   if (auto helped = job != nullptr ? job->writing.lock() : nullptr) { return helped; }
@@ -186,13 +108,6 @@ std::shared_ptr<Writing> writing_of(int task, const Job* job) {
     it.unhelped = {task, std::make_shared<Writing>(it.shop, "", std::vector<std::string>())};
   }
   return it.unhelped.second;
-}
-
-guessing::Tokens guess(hooks::WritingStep step) {
-  if (server().shop.model == nullptr) { return {}; }
-  if (states::store() == nullptr) { server().shop.keeps_calls = false; }
-  const std::shared_ptr<Writing> writing = writing_of(step.task, step.job);
-  return writing->guess(std::move(step));
 }
 
 std::string event_with(const std::string& key, const json& list) {
@@ -291,21 +206,102 @@ server_http_res_ptr help(const server_http_req& request) {
 
 }  // namespace
 
-void install_hooks() {
-  hooks::make_room.set(make_room);
-  hooks::note_context.set(note_context);
-  hooks::plan_step.set(plan_step);
-  hooks::guess.set(guess);
-  states::on_erasure([] {
-    const std::scoped_lock calls_lock(server().shop.calls_mutex);
-    server().shop.calls.clear();
-    const std::unique_lock lock(server().shop.guesser_mutex, std::try_to_lock);
-    if (lock && server().shop.guesser) { server().shop.guesser->forget(); }
-    if (lock) { server().shop.guesser_task = -1; }
-    return lock.owns_lock();
-  });
-  hooks::note_hits.set(
-      [](int task, const Job* job, std::size_t hits) { writing_of(task, job)->note_hits(hits); });
+void make_room(common_params& params) {
+  constexpr auto kStep = static_cast<std::int32_t>(guessing::kLineMax + 1);
+  Server& it = server();
+  it.guesses = it.guesses && params.sleep_idle_seconds <= 0 && !params.speculative.has_dft() &&
+               std::min(params.n_batch, params.n_ubatch) >= kStep;
+  if (!it.guesses) { return; }
+  it.load_mode = params.load_mode;
+  params.load_mtp = params.load_mtp || it.head_path == params.model.path;
+  params.n_outputs_max = std::max(params.n_outputs_max, kStep);
+  params.n_outputs_max_per_seq = std::max(params.n_outputs_max_per_seq, kStep);
+  params.speculative.n_rs_seq_min = engine::kRecurrentGuesses;
+}
+
+void note_context(llama_model* weights, llama_context* context, const common_params& params) {
+  Server& it = server();
+  note_devices(it, weights);
+  const bool is_for_node = note_listener(params);
+  if (is_for_node && !it.has_lenders && params.sleep_idle_seconds <= 0) {
+    side_questions::use(weights, params);
+  }
+  const bool is_as_in_file =
+      params.lora_adapters.empty() && params.control_vectors.empty() && params.kv_overrides.empty();
+  if (is_for_node && is_as_in_file && params.sleep_idle_seconds <= 0 &&
+      llama_n_ubatch(context) >= together::kStepMax && together::can_be_shared(weights)) {
+    it.model = {weights, context, common_context_params_to_llama(params)};
+    it.model.settings.n_rs_seq = llama_n_rs_seq(context);
+  }
+  if (!it.guesses || llama_get_memory(context) == nullptr || llama_model_has_encoder(weights)) {
+    return;
+  }
+  it.threads = llama_n_threads(context);
+  if (it.gpu_percent > 0) {  // its owner may have set these to avoid a driver's fault
+    it.drafting.flash_attn_type = params.flash_attn_type;
+    it.drafting.n_ubatch = llama_n_ubatch(context);
+  }
+  it.shop.model = weights;
+  it.shop.context = context;
+  it.shop.keeps_calls = params.cache_ram_mib != 0;
+  it.takes_guesses_back = llama_n_rs_seq(context) > 0 ||
+                          (!llama_model_is_recurrent(weights) && !llama_model_is_hybrid(weights));
+  llama_set_embeddings(context, false);
+  // Patch 0020 keeps a sliding window's cells in order, unless slots share them or they shift.
+  const bool cells_move = params.kv_unified || params.ctx_shift || params.n_cache_reuse > 0;
+  if (llama_model_n_swa(weights) == 0 || !cells_move) {
+    it.shop.exact_guesses = guessing::exact_guesses_of(context);
+  }
+  if (it.gpu_percent > 0 && !it.shop.is_forced) {
+    it.shop.costs = guessing::measure_steps(context);
+  }
+  llama_set_embeddings(context, params.embedding);
+  std::fprintf(
+      stderr, "guessing: for %s\n",
+      it.shop.exact_guesses > 0 ? "all requests" : "requests without a seed, above temperature 0");
+  if (!it.small_model_path.empty()) { load_small_model(it); }
+  if (!it.head_path.empty()) { load_head(it, context, params); }
+}
+
+std::int32_t plan_step(const PromptStep& step) {
+  Server& it = server();
+  const Job none;
+  const Job& job = step.job != nullptr ? *step.job : none;
+  it.planned = job.reading.lock();
+  const std::int32_t end = it.planned ? it.planned->plan_step(step) : 0;
+  // A member that helps to read can guess only afterwards.
+  if (const auto writing = job.writing.lock(); writing && end == 0 && step.end > 0) {
+    writing->members().call({step.tokens, static_cast<std::size_t>(step.end)});
+  }
+  // Short steps soon give every lender work (patch 0102).
+  if (it.has_lenders && it.gpu_percent == 0 && step.position < step.end) {
+    const auto ends = together::step_ends(static_cast<std::uint32_t>(step.position),
+                                          static_cast<std::uint32_t>(step.end), together::kStepMin,
+                                          step.checkpoints);
+    return static_cast<std::int32_t>(ends.front());
+  }
+  return end;
+}
+
+guessing::Tokens guess(WritingStep step) {
+  if (server().shop.model == nullptr) { return {}; }
+  if (states::store() == nullptr) { server().shop.keeps_calls = false; }
+  const std::shared_ptr<Writing> writing = writing_of(step.task, step.job);
+  return writing->guess(std::move(step));
+}
+
+void note_hits(int task, const Job* job, std::size_t hits) {
+  writing_of(task, job)->note_hits(hits);
+}
+
+bool forget_texts() {
+  guessing::Workshop& shop = server().shop;
+  const std::scoped_lock calls_lock(shop.calls_mutex);
+  shop.calls.clear();
+  const std::unique_lock lock(shop.guesser_mutex, std::try_to_lock);
+  if (lock && shop.guesser) { shop.guesser->forget(); }
+  if (lock) { shop.guesser_task = -1; }
+  return lock.owns_lock();
 }
 
 void take_flags(int& argc, char** argv) {

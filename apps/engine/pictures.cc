@@ -1,5 +1,6 @@
 #include "pictures.h"
 
+#include <mtmd.h>
 #include <stb/stb_image.h>
 
 #include <algorithm>
@@ -120,6 +121,13 @@ void prepare_picture(std::vector<std::uint8_t>& picture, Detail detail) {
   if (!pixels.bytes || pixels.count() == 0) { return; }  // a sound, or llama.cpp reports it
   const double side = std::ceil(std::sqrt(static_cast<double>(pixels.count()) / pixels_max));
   picture = as_ppm(pixels, platform::orientation_of(file), static_cast<int>(side));
+}
+
+void limit_pictures(const llama_context* context, mtmd_context_params& settings, int& tokens_max) {
+  const int most = std::clamp(static_cast<int>(llama_n_ctx_seq(context) / 6), 256, 1024);
+  if (settings.image_max_tokens <= 0 && settings.image_min_tokens <= 0 && tokens_max > most) {
+    settings.image_max_tokens = tokens_max = most;
+  }
 }
 
 void take_no_picture_urls(int& argc, char** argv) {

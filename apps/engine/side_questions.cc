@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/own_routes.h"
 #include "engine_threads.h"
 
 namespace murmur::side_questions {
@@ -112,11 +113,9 @@ Answerer& answerer() {
 
 void use(llama_model* weights, const common_params& params) { answerer().use(weights, params); }
 
-void adapt(server_routes& routes) {
-  routes.post_props = [other = std::move(routes.post_props),
-                       render = routes.post_apply_template](const server_http_req& request) {
-    json question = json::parse_no_throw(request.body);
-    if (!question.is_object() || !question.contains("words")) { return other(request); }
+void add_route(const server_routes& routes, const hooks::AddRoute& add) {
+  add(engine::kOddsRoute, [render = routes.post_apply_template](const server_http_req& request) {
+    json question = json::parse(request.body);
     question["chat_template_kwargs"] = {{"enable_thinking", false}};
     const auto prompt = [&] {
       const auto reply = render({{}, {}, "", "", question.dump(), {}, request.should_stop});
@@ -131,7 +130,7 @@ void adapt(server_routes& routes) {
     auto response = std::make_unique<server_http_res>();
     response->data = json{{"odds", odds}}.dump();
     return server_http_res_ptr(std::move(response));
-  };
+  });
 }
 
 }  // namespace murmur::side_questions

@@ -1,7 +1,7 @@
 // Makes the tokens of a query and a text for a reranker.
 #include "text_pairs.h"
 
-#include <murmur_hooks.h>
+#include <murmur_server.h>
 #include <server-common.h>
 #include <server-context.h>
 

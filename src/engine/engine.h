@@ -39,20 +39,20 @@ struct EngineInfo {
   bool context_is_automatic = false;  ///< the owner has not chosen its size
   bool reads_together = false;        ///< it is the bundled one, with all layers on the processor
   bool lacks_tools = false;           ///< it is known that the model would not see or call them
-  bool helps_members = false;  ///< it can read or guess for them
-  bool guesses = false;      ///< it is the bundled one, and checks guesses
-  bool has_guesser = false;  ///< it has loaded a small model for that
+  bool helps_members = false;         ///< it can read or guess for them
+  bool guesses = false;               ///< it is the bundled one, and checks guesses
+  bool has_guesser = false;           ///< it has loaded a small model for that
   /// Set if the server has learned this from the template; otherwise the node guesses it.
   std::optional<openai::ThinkingControl> thinking = {};
-  std::uint64_t extra_bytes = 0;  ///< the most that its prompt cache, projector and guesser take
-  bool chats = true;              ///< it is no embedder or reranker
-  int process = 0;                ///< of a server that the node has started; otherwise 0
-  std::string props = {};         ///< such a server's answer to GET /props
-  double gpu_share = 1;           ///< of the weights, if it uses one; 1 if the server does not say
-  bool has_states = false;        ///< it is the bundled one, with a prompt cache
+  std::uint64_t extra_bytes = 0;   ///< the most that its prompt cache, projector and guesser take
+  bool chats = true;               ///< it is no embedder or reranker
+  int process = 0;                 ///< of a server that the node has started; otherwise 0
+  std::string props = {};          ///< such a server's answer to GET /props
+  double gpu_share = 1;            ///< of the weights, if it uses one; 1 if the server does not say
+  bool has_states = false;         ///< it is the bundled one, with a prompt cache
   bool has_foreign_cache = false;  ///< it keeps prompts where Murmur neither parts nor erases them
   prompt::ModelPlace place = {};
-  bool is_elsewhere = false;  ///< by --engine or --rpc, another machine computes for it
+  bool is_elsewhere = false;   ///< by --engine or --rpc, another machine computes for it
   bool decides_calls = false;  ///< if a chat leaves that open: the model's family is measured
 };
 
@@ -63,9 +63,6 @@ struct Query {
   std::string path;            ///< a path of llama-server's API
   std::shared_ptr<const std::string> body = nullptr;
 };
-
-/// The route by which a node speaks to its own engine's store of states; clients cannot reach it.
-inline constexpr const char* kStatesRoute = "/props";
 
 /// Receives an engine's events, always on the node's thread and never from inside a call to the
 /// engine.

@@ -26,6 +26,7 @@
 #include "engine/engine_queries.h"
 #include "engine/job_body.h"
 #include "engine/llama_api.h"
+#include "engine/own_routes.h"
 #include "engine/shared_requests.h"
 #include "net/asio.h"
 #include "net/http_client.h"
@@ -296,7 +297,7 @@ class EngineJobs::Impl {
     calls::Exchange::Step step = job->exchange->next();
     for (; step.kind == Kind::Ask; step = job->exchange->next()) {
       job->client = job_client();
-      const auto reply = co_await ask(job->client, kStatesRoute, std::move(step.text));
+      const auto reply = co_await ask(job->client, kOddsRoute, std::move(step.text));
       ++events_;
       if (!job->ended && !job->cancelled) { sink_.on_generated(job->id, {}); }  // it still reads
       if (job->cancelled) { end(*job, Failure{FailureKind::Cancelled, "cancelled"}); }
@@ -555,10 +556,9 @@ class EngineJobs::Impl {
     TokenCounter counter(asking.client(), traits_.counting, traits_.fields.model);
     const auto cut = co_await fit_turns(counter, next, budget);
     if (cut.dropped == 0 || !info_) { co_return; }
-    net::HttpRequest request{.method = "POST", .target = "/v1/chat/completions"};
+    net::HttpRequest request{.method = "POST", .target = kAheadRoute};
     request.body = next.body(cut);
-    const prompt::JobContext ahead{.custody = context_of(*job->generation).custody,
-                                   .is_ahead = true};
+    const prompt::JobContext ahead{.custody = context_of(*job->generation).custody};
     request.headers.emplace_back(prompt::kContextHeader, to_header(ahead));
     std::ignore = co_await asking.client().fetch(std::move(request), kWholeBytesMax);
   }

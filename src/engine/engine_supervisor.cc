@@ -16,6 +16,7 @@
 #include "engine/gguf_shape.h"
 #include "engine/launch.h"
 #include "engine/llama_api.h"
+#include "engine/own_routes.h"
 #include "engine/stock_program.h"
 #include "net/asio.h"
 #include "net/http_client.h"
@@ -180,7 +181,7 @@ class EngineSupervisor::Impl {
       co_return;
     }
     net::HttpClient client(executor_, unix_endpoint(socket_path_), {.silence = kSavingMax});
-    net::HttpRequest request{.method = "POST", .target = kStatesRoute, .body = "save"};
+    net::HttpRequest request{.method = "POST", .target = kSaveRoute};
     std::ignore = co_await client.fetch(std::move(request), 1024);
   }
 

@@ -10,7 +10,7 @@
 namespace murmur::engine {
 
 /// A recurrent state cannot step back, so each slot keeps at least this many copies of it. Further
-/// ones may take half as much memory as the prompt cache (murmur_checkpoints.h).
+/// ones may take half as much memory as the prompt cache (apps/engine/checkpoints.h).
 inline constexpr std::uint64_t kCheckpoints = 4;
 /// The guesses that one step of such a model can check. Each needs one more copy of the state.
 inline constexpr std::uint32_t kRecurrentGuesses = 3;

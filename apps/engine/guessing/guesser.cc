@@ -1,12 +1,11 @@
 #include "guesser.h"
 
-#include <murmur_checkpoints.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <utility>
 
+#include "../checkpoints.h"
 #include "../states/keeper.h"
 #include "../states/store.h"
 #include "base/time.h"

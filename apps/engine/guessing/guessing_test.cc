@@ -1,6 +1,5 @@
 #include <common.h>
 #include <gtest/gtest.h>
-#include <murmur_checkpoints.h>
 
 #include <cmath>
 #include <cstdlib>
@@ -202,33 +201,6 @@ TEST(Guesses, AWindowThatHasMovedIsNotReadWholeAgain) {
   EXPECT_EQ(1024 + start_in_window(part(0, 3000), part(1024, 3200)), 3000 - 512);
   EXPECT_EQ(2048 + start_in_window(part(2488, 3200), part(2048, 4200)), 2488);
   EXPECT_EQ(start_in_window(part(0, 3000), part(6000, 9000)), 0) << "another chat";
-}
-
-/// A question ends at 8,500, and an agent works on it in turns of 64 tokens.
-std::vector<std::int64_t> checkpoints_of_an_agent(std::size_t room) {
-  std::vector<std::int64_t> all;
-  for (std::int64_t at = 64; at < 16'000; at += 64) {
-    all.push_back(at);
-    while (const auto it = checkpoints::surplus(all, {8500, at - 64}, 4, room)) {
-      all.erase(all.begin() + static_cast<std::ptrdiff_t>(*it));
-    }
-  }
-  return all;
-}
-
-TEST(Checkpoints, WithRoomNoPlaceIsFarFromOne) {
-  std::vector<std::int64_t> gaps = checkpoints_of_an_agent(100);
-  std::adjacent_difference(gaps.begin(), gaps.end(), gaps.begin());
-  EXPECT_EQ(std::ranges::max(gaps), 512);
-  EXPECT_EQ(gaps.size(), 31U + 4);
-}
-
-TEST(Checkpoints, WithLittleRoomTheQuestionKeepsOne) {
-  for (const std::size_t room : {0U, 1U, 8U}) {
-    const std::vector<std::int64_t> all = checkpoints_of_an_agent(room);
-    EXPECT_EQ(all.size(), 4 + room);
-    EXPECT_TRUE(std::ranges::any_of(all, [](auto it) { return it > 8500 - 512 && it <= 8500; }));
-  }
 }
 
 }  // namespace

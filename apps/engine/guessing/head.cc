@@ -62,7 +62,7 @@ void Head::follow(const Tokens& text, std::size_t written) {
   }
 }
 
-Line Head::draft(const hooks::WritingStep& step, const std::function<bool(const Line&)>& go_on) {
+Line Head::draft(const WritingStep& step, const std::function<bool(const Line&)>& go_on) {
   const OwnGraphs own(compute_on_free_cores);
   if (!shares_cache_) { llama_memory_seq_rm(llama_get_memory(context_.get()), 0, read_, -1); }
   llama_pos position = std::exchange(read_, read_ + static_cast<llama_pos>(unread_.size()));

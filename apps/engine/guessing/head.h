@@ -1,13 +1,13 @@
 #pragma once
 
 #include <llama-cpp.h>
-#include <murmur_prompt_hooks.h>
 
 #include <cstddef>
 #include <functional>
 #include <memory>
 #include <vector>
 
+#include "../steps.h"
 #include "guesses.h"
 
 namespace murmur::guessing {
@@ -26,8 +26,7 @@ class Head {
   /// its last `written` tokens. 0 begins anew.
   void follow(const Tokens& text, std::size_t written);
   /// Drafts one token, and more while `go_on` agrees.
-  [[nodiscard]] Line draft(const hooks::WritingStep& step,
-                           const std::function<bool(const Line&)>& go_on);
+  [[nodiscard]] Line draft(const WritingStep& step, const std::function<bool(const Line&)>& go_on);
 
  private:
   struct Input {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <llama-cpp.h>
-#include <murmur_prompt_hooks.h>
 
 #include <chrono>
 #include <cstddef>
@@ -14,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "../steps.h"
 #include "answers/prompt/custody.h"
 #include "call.h"
 #include "guesser.h"
@@ -60,7 +60,7 @@ struct Workshop {
   int guesser_task = -1;             ///< whose text it has
 };
 
-struct Step : hooks::WritingStep {
+struct Step : WritingStep {
   std::size_t answered = 0;  ///< the tokens of the text after its prompt
   std::size_t written = 0;   ///< by the last step, if that was this answer's alone; otherwise 0
   bool is_served = false;    ///< a cheaper source is good enough

@@ -133,7 +133,7 @@ void Writing::ask(Source& source, Step& step) {
   if (offers_.back().choice.gain > taken_.choice.gain) { taken_ = offers_.back(); }
 }
 
-Tokens Writing::guess(hooks::WritingStep next) {
+Tokens Writing::guess(WritingStep next) {
   Step step{std::move(next)};
   step.most = std::min(step.most, guesses_max(step, shop_.exact_guesses));
   learn(step);

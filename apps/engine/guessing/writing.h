@@ -23,7 +23,7 @@ class Writing {
   Writing(Workshop& shop, std::string place, std::vector<std::string> tickets);
 
   [[nodiscard]] Members& members() { return members_; }
-  [[nodiscard]] Tokens guess(hooks::WritingStep next);
+  [[nodiscard]] Tokens guess(WritingStep next);
   /// Learns how many of the last guesses were right.
   void note_hits(std::size_t hits) const;
 

@@ -1,4 +1,5 @@
-// The hooks that the patches of this folder call. llama.cpp includes this file, so it is C++17.
+// The hooks that the patches of this folder call; murmur_server.h has those of the server.
+// llama.cpp includes this file, so it is C++17.
 #pragma once
 
 #include <ggml.h>
@@ -26,11 +27,6 @@ struct llama_model;
 struct llama_sampler;
 struct llama_token_data_array;
 struct llama_vocab;
-struct mtmd_context;
-struct mtmd_helper_init_opt;
-struct server_chat_params;
-struct server_routes;
-struct server_tokens;
 
 namespace murmur::hooks {
 
@@ -113,23 +109,5 @@ inline Hook<void(const common_chat_templates*, common_json&)> list_abilities;
 /// Replaces common_chat_parse().
 inline Hook<common_chat_msg(const common_chat_input&, bool, const common_chat_parser_params&)>
     parse_answer;
-
-using Files = std::vector<std::vector<std::uint8_t>>;
-
-/// Throws if handle_media() must not download anything.
-inline Hook<void()> check_download;
-/// Replaces oaicompat_chat_params_parse().
-inline Hook<common_json(const llama_vocab*, common_json&, const server_chat_params&, Files&,
-                        common_chat_session&)>
-    render_chat;
-/// Replaces the server's call of format_prompt_rerank(). The number is the request's own limit.
-inline Hook<server_tokens(const llama_model*, const llama_vocab*, mtmd_context*, const std::string&,
-                          const std::string&, const Files&, const Files&,
-                          const mtmd_helper_init_opt&, int)>
-    tokenize_pair;
-/// Replaces format_error_response(). The number is an `error_type`, which cannot be declared here.
-inline Hook<common_json(const std::string&, int)> format_error;
-/// Changes the handlers of a new `server_routes`.
-inline Hook<void(server_routes&)> adapt_routes;
 
 }  // namespace murmur::hooks

@@ -11,6 +11,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <string_view>
 #include <vector>
 
 namespace murmur::products {
@@ -291,6 +293,40 @@ class KProduct {
   std::vector<std::vector<Use>> uses_;  // by expert
   std::vector<Tile> tiles_;
 };
+
+/// Implements ggml's `Layout` for weights of this type.
+template <class Layout, class Block>
+class KLayout : public Layout {
+  bool work_size(int /*threads*/, const ggml_tensor* op, std::size_t& bytes) override {
+    bytes = ggml_row_size(GGML_TYPE_Q8_K, ggml_nelements(op->src[1]));
+    return true;
+  }
+  bool compute_forward(ggml_compute_params* thread, ggml_tensor* op) override {
+    KProduct<Block>(op).compute(thread);
+    return true;
+  }
+  int repack(ggml_tensor* to, const void* from, std::size_t /*bytes*/) override {
+    interleave(static_cast<const Block*>(from), ggml_nrows(to), to->ne[0] / QK_K,
+               static_cast<char*>(to->data));
+    return 0;
+  }
+};
+
+/// Returns null for weights that stay as in their file, and nothing if that is ggml's choice.
+template <class Layout>
+std::optional<const Layout*> layout_of(const ggml_tensor& weights) {
+  static const KLayout<Layout, block_q4_K> q4;
+  static const KLayout<Layout, block_q5_K> q5;
+  static const KLayout<Layout, block_q6_K> q6;
+  const bool fits = weights.ne[1] % kLanes == 0;
+  // A table of tokens would be in memory twice, and some models look up rows of their output layer.
+  const std::string_view name = weights.name;
+  const bool is_table = name == "token_embd.weight" || name == "output.weight";
+  if (weights.type == GGML_TYPE_Q4_K) { return fits ? &q4 : nullptr; }
+  if (weights.type == GGML_TYPE_Q5_K) { return fits && !is_table ? &q5 : nullptr; }
+  if (weights.type == GGML_TYPE_Q6_K) { return fits && !is_table ? &q6 : nullptr; }
+  return std::nullopt;
+}
 
 }  // namespace murmur::products
 

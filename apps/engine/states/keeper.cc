@@ -6,9 +6,6 @@
 #include <atomic>
 #include <condition_variable>
 #include <filesystem>
-#include <iterator>
-#include <sstream>
-#include <stdexcept>
 #include <utility>
 
 #include "../computing_routes.h"
@@ -17,6 +14,7 @@
 #include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/version/version.h"
+#include "engine/own_routes.h"
 #include "engine_threads.h"
 #include "exchange.h"
 #include "platform/file.h"
@@ -48,11 +46,6 @@ Keeper& keeper() {
   return *one;
 }
 
-std::vector<std::string> words_of(const std::string& text) {
-  std::istringstream words(text);
-  return {std::istream_iterator<std::string>(words), {}};
-}
-
 std::string identity_of_file(const std::string& path) {
   std::error_code none;
   return std::filesystem::weakly_canonical(path, none).string() + ' ' +
@@ -60,50 +53,6 @@ std::string identity_of_file(const std::string& path) {
          std::to_string(static_cast<std::int64_t>(
              std::filesystem::last_write_time(path, none).time_since_epoch().count())) +
          '\n';
-}
-
-bool open_store(llama_model* weights, llama_context* context, const common_params& params,
-                bool has_checkpoints) {
-  Keeper& it = keeper();
-  // With these, a state depends on more than its tokens, or slots share their room.
-  if (!params.lora_adapters.empty() || !params.control_vectors.empty() ||
-      !params.kv_overrides.empty() || params.kv_unified || params.ctx_shift ||
-      params.n_cache_reuse > 0 || params.sleep_idle_seconds > 0 ||
-      llama_get_memory(context) == nullptr) {
-    return false;
-  }
-  it.is_private = note_listener(params);
-  it.is_off = params.cache_ram_mib == 0 && it.place.quota_bytes == 0;
-  Slots::Setup setup{
-      .model = {weights, context, common_context_params_to_llama(params)},
-      .has_checkpoints = has_checkpoints,
-      .memory_bytes = std::uint64_t{static_cast<std::uint32_t>(params.cache_ram_mib)} << 20U,
-      .place = it.place,
-      .identity = {},
-      .is_forced = it.is_forced};
-  llama_context_params& settings = setup.model.settings;
-  settings.n_rs_seq = llama_n_rs_seq(context);
-  settings.offload_kqv = false;  // of the context that cuts a state for a member
-  // Some models place their tokens differently in a long context. This puts it into the signature.
-  if (llama_n_ctx_seq(context) > weights->hparams.n_ctx_orig_yarn && !weights->layers.empty() &&
-      weights->layers[0].rope_long != nullptr) {
-    settings.yarn_orig_ctx = weights->hparams.n_ctx_orig_yarn;
-  }
-  setup.identity = identity_of_file(params.model.path) + identity_of_file(params.mmproj.path) +
-                   setup.model.signature() + std::to_string(params.n_parallel) + ' ' +
-                   std::string(build_version());
-  const char* const own_template = llama_model_chat_template(weights, nullptr);
-  it.ahead.emplace(it.slots.emplace(std::move(setup)),
-                   params.chat_template + (own_template != nullptr ? own_template : ""));
-  const auto is_lender = [](ggml_backend_dev_t device) {
-    return device != nullptr && std::string_view(ggml_backend_dev_name(device)).starts_with("RPC");
-  };
-  if (std::ranges::any_of(params.devices, is_lender)) {
-    constexpr double kUsualLink = 1e7;  // until a copy has shown its speed
-    it.slots->store().with_catalogue(
-        [](Catalogue& all) { all.speeds.slot_bytes_per_s = kUsualLink; });
-  }
-  return true;
 }
 
 /// A task without a Job, such as an embedding, leaves a state that matches nobody.
@@ -141,34 +90,15 @@ void follow_erasures() {
   }
 }
 
-void see_task(const server_task& task, const server_http_req& request) {
-  Keeper& it = keeper();
-  Job* const job = task.params.job.get();
-  if (job == nullptr) { return; }
-  if (!it.slots && job->context.is_ahead) { throw std::invalid_argument("it has no store"); }
-  if (!it.slots) { return; }
-  follow_erasures();
-  if (job->context.is_ahead) {
-    Summary next = summary_of(task);
-    const std::int32_t question = task.params.message_spans.last_user_message_pos();
-    if (question > 0 && !next.tokens.empty()) {
-      next.tokens.resize(static_cast<std::size_t>(question));
-    }
-    if (!next.tokens.empty() && std::ranges::min(next.tokens) >= 0) {
-      it.ahead->add(std::move(next));
-    }
-    throw std::invalid_argument("it is read later");
+void add_to_read_ahead(const server_task& task) {
+  Summary next = summary_of(task);
+  const std::int32_t question = task.params.message_spans.last_user_message_pos();
+  if (question > 0 && !next.tokens.empty()) {
+    next.tokens.resize(static_cast<std::size_t>(question));
   }
-  if (const prompt::Tickets& holders = job->context.helpers.holders;
-      !holders.words.empty() && !it.is_off) {
-    job->fetched = fetch(*it.slots, summary_of(task), holders, request.should_stop);
+  if (!next.tokens.empty() && std::ranges::min(next.tokens) >= 0) {
+    keeper().ahead->add(std::move(next));
   }
-}
-
-void change_prompt(hooks::Slot slot, const server_task& task) {
-  Job* const job = task.is_child() ? nullptr : task.params.job.get();
-  keeper().slots->change(slot, summary_of(task),
-                         job != nullptr ? std::move(job->fetched) : nullptr);
 }
 
 void read_ahead(const Summary& prompt) {
@@ -194,18 +124,6 @@ void keep_house() {
   }
 }
 
-void run_loop(const std::function<void()>& wake, const std::function<void()>& loop) {
-  Keeper& it = keeper();
-  if (!it.slots) { return loop(); }
-  it.slots->wake_with(wake);
-  const auto house = std::async(std::launch::async, keep_house);
-  loop();
-  it.slots->wake_with(nullptr);
-  const std::scoped_lock lock(it.mutex);
-  it.is_stopping = true;
-  it.stopped.notify_all();
-}
-
 /// Counts a request as open while the result lives.
 std::shared_ptr<void> open_request() {
   Keeper& it = keeper();
@@ -218,36 +136,128 @@ std::shared_ptr<void> open_request() {
           }};
 }
 
-/// Returns whether `words` were an order of the node's.
-bool obey(const std::vector<std::string>& words) {
+server_http_res_ptr reply_with(int status, const json& body) {
+  auto response = std::make_unique<server_http_res>();
+  response->status = status;
+  response->data = body.dump();
+  return response;
+}
+
+server_http_res_ptr save_states(const server_http_req& /*request*/) {
+  keeper().is_stopping = true;
+  keeper().slots->save_all();
+  return reply_with(200, json::object());
+}
+
+server_http_res_ptr give_state(const server_http_req& request) {
   constexpr int kGiftsMax = 2;
   Keeper& it = keeper();
-  if (!it.slots || !it.is_private || words.empty()) { return false; }
-  if (words[0] == "save") {
-    it.is_stopping = true;
-    it.slots->save_all();
-  } else if (words[0] == "give" && words.size() == 3) {
-    const together::Channel channel(from_base64(words[1]).value_or(""), words[2]);
-    follow_erasures();
-    if (++it.gifts <= kGiftsMax && !it.is_off) { give(*it.slots, channel); }
-    --it.gifts;
-  } else {
-    return false;
-  }
-  return true;
+  const json call = json::parse(request.body);
+  const together::Channel channel(from_base64(call.at("place").get<std::string>()).value_or(""),
+                                  call.at("ticket").get<std::string>());
+  follow_erasures();
+  if (++it.gifts <= kGiftsMax && !it.is_off) { give(*it.slots, channel); }
+  --it.gifts;
+  return reply_with(200, json::object());
+}
+
+hooks::Handler only_for_node(hooks::Handler handler) {
+  return [handler = std::move(handler)](const server_http_req& request) {
+    if (keeper().slots && keeper().is_private) { return handler(request); }
+    const json error =
+        format_error_response("this engine keeps no states for a node", ERROR_TYPE_NOT_SUPPORTED);
+    return reply_with(error.at("code").get<int>(), {{"error", error}});
+  };
 }
 
 }  // namespace
 
-void install_hooks() {
-  hooks::open_store.set(open_store);
-  hooks::see_task.set(see_task);
-  hooks::may_reuse.set([](int sequence, const server_task& task) {
-    return keeper().slots->may_serve(sequence, label_of(task));
-  });
-  hooks::change_prompt.set(change_prompt);
-  hooks::see_slots.set([](const std::vector<hooks::Slot>& slots) { keeper().slots->see(slots); });
-  hooks::run_loop.set(run_loop);
+std::uint64_t memory_bytes_of(const common_params& params) {
+  return std::uint64_t{static_cast<std::uint32_t>(params.cache_ram_mib)} << 20U;
+}
+
+bool open_store(const hooks::LoadedModel& model,
+                std::function<std::vector<std::int64_t>(int)> likely_changes) {
+  const auto& [weights, context, params, removal, has_window, has_draft] = model;
+  Keeper& it = keeper();
+  // With these, a state depends on more than its tokens, or slots share their room.
+  if (!params.lora_adapters.empty() || !params.control_vectors.empty() ||
+      !params.kv_overrides.empty() || params.kv_unified || params.ctx_shift ||
+      params.n_cache_reuse > 0 || params.sleep_idle_seconds > 0 ||
+      llama_get_memory(context) == nullptr) {
+    return false;
+  }
+  it.is_private = note_listener(params);
+  it.is_off = params.cache_ram_mib == 0 && it.place.quota_bytes == 0;
+  Slots::Setup setup{.model = {weights, context, common_context_params_to_llama(params)},
+                     .has_checkpoints = removal != COMMON_CONTEXT_SEQ_RM_TYPE_PART || has_window,
+                     .likely_changes = std::move(likely_changes),
+                     .memory_bytes = memory_bytes_of(params),
+                     .place = it.place,
+                     .identity = {},
+                     .is_forced = it.is_forced};
+  llama_context_params& settings = setup.model.settings;
+  settings.n_rs_seq = llama_n_rs_seq(context);
+  settings.offload_kqv = false;  // of the context that cuts a state for a member
+  // Some models place their tokens differently in a long context. This puts it into the signature.
+  if (llama_n_ctx_seq(context) > weights->hparams.n_ctx_orig_yarn && !weights->layers.empty() &&
+      weights->layers[0].rope_long != nullptr) {
+    settings.yarn_orig_ctx = weights->hparams.n_ctx_orig_yarn;
+  }
+  setup.identity = identity_of_file(params.model.path) + identity_of_file(params.mmproj.path) +
+                   setup.model.signature() + std::to_string(params.n_parallel) + ' ' +
+                   std::string(build_version());
+  const char* const own_template = llama_model_chat_template(weights, nullptr);
+  it.ahead.emplace(it.slots.emplace(std::move(setup)),
+                   params.chat_template + (own_template != nullptr ? own_template : ""));
+  const auto is_lender = [](ggml_backend_dev_t device) {
+    return device != nullptr && std::string_view(ggml_backend_dev_name(device)).starts_with("RPC");
+  };
+  if (std::ranges::any_of(params.devices, is_lender)) {
+    constexpr double kUsualLink = 1e7;  // until a copy has shown its speed
+    it.slots->store().with_catalogue(
+        [](Catalogue& all) { all.speeds.slot_bytes_per_s = kUsualLink; });
+  }
+  return true;
+}
+
+void run_loop(const std::function<void()>& wake, const std::function<void()>& loop) {
+  Keeper& it = keeper();
+  it.slots->wake_with(wake);
+  const auto house = std::async(std::launch::async, keep_house);
+  loop();
+  it.slots->wake_with(nullptr);
+  const std::scoped_lock lock(it.mutex);
+  it.is_stopping = true;
+  it.stopped.notify_all();
+}
+
+bool may_reuse(hooks::Slot slot, const server_task& task) {
+  return keeper().slots->may_serve(slot.sequence, label_of(task));
+}
+
+void change_prompt(hooks::Slot slot) {
+  Job* const job = slot.task->is_child() ? nullptr : slot.task->params.job.get();
+  keeper().slots->change(slot, summary_of(*slot.task),
+                         job != nullptr ? std::move(job->fetched) : nullptr);
+}
+
+void see(const std::vector<hooks::Slot>& slots) { keeper().slots->see(slots); }
+
+bool prepare(const server_task& task, const server_http_req& request) {
+  Keeper& it = keeper();
+  Job* const job = task.params.job.get();
+  if (job == nullptr || !it.slots) { return false; }
+  follow_erasures();
+  if (request.path == engine::kAheadRoute) {
+    add_to_read_ahead(task);
+    return true;
+  }
+  if (const prompt::Tickets& holders = job->context.helpers.holders;
+      !holders.words.empty() && !it.is_off) {
+    job->fetched = fetch(*it.slots, summary_of(task), holders, request.should_stop);
+  }
+  return false;
 }
 
 void take_flags(int& argc, char** argv) {
@@ -278,12 +288,12 @@ void adapt(server_routes& routes) {
       return response;
     };
   }
-  routes.post_props = [handler = std::move(routes.post_props)](const server_http_req& request) {
-    if (!obey(words_of(request.body))) { return handler(request); }
-    auto response = std::make_unique<server_http_res>();
-    response->data = "{}";
-    return response;
-  };
+}
+
+void add_routes(const server_routes& routes, const hooks::AddRoute& add) {
+  add(engine::kSaveRoute, only_for_node(save_states));
+  add(engine::kGiveRoute, only_for_node(give_state));
+  add(engine::kAheadRoute, only_for_node(routes.post_chat_completions));  // prepare() takes it
 }
 
 Store* store() { return keeper().slots ? &keeper().slots->store() : nullptr; }

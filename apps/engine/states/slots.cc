@@ -1,11 +1,10 @@
 #include "slots.h"
 
-#include <murmur_checkpoints.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <utility>
 
+#include "../checkpoints.h"
 #include "base/hash.h"
 #include "engine/gguf_shape.h"
 #include "platform/machine.h"
@@ -84,7 +83,7 @@ Summary Slots::refresh(hooks::Slot slot) {
   while (kept.size() > engine::kCheckpoints &&
          it.bytes + (kept.size() * each) > setup_.memory_bytes / 3) {
     const auto surplus =
-        checkpoints::surplus(kept, slot.prompt->likely_changes, engine::kCheckpoints, 0);
+        checkpoints::surplus(kept, setup_.likely_changes(slot.sequence), engine::kCheckpoints, 0);
     kept.erase(kept.begin() + static_cast<std::ptrdiff_t>(surplus.value_or(0)));
   }
   it.checkpoints.emplace(kept.begin(), kept.end());
@@ -148,7 +147,7 @@ void Slots::see(const std::vector<hooks::Slot>& slots) {
   const std::scoped_lock lock(mutex_);
   for (const hooks::Slot& slot : slots) {
     const Content& it = contents_[slot.sequence];
-    if (slot.is_idle && (it.is_busy || it.is_erased)) { std::ignore = refresh(slot); }
+    if (slot.task == nullptr && (it.is_busy || it.is_erased)) { std::ignore = refresh(slot); }
   }
   for (Errand& errand : std::exchange(errands_, {})) { errand(slots); }
 }
@@ -193,7 +192,7 @@ StatePtr Slots::state_of(const Holding& holding) {
   if (holding.id != 0) { return store_.load(holding.id); }
   StatePtr state = run_in_server(Errand([this, holding](const std::vector<hooks::Slot>& slots) {
     const hooks::Slot slot = slots.at(static_cast<std::size_t>(holding.slot));
-    if (!slot.is_idle) { return StatePtr(); }
+    if (slot.task != nullptr) { return StatePtr(); }
     const Summary now = refresh(slot);
     return is_same(now, holding.summary) ? copy_of(slot, now) : nullptr;
   }));

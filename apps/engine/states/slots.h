@@ -1,6 +1,6 @@
 #pragma once
 
-#include <murmur_state_hooks.h>
+#include <murmur_server.h>
 
 #include <chrono>
 #include <functional>
@@ -32,6 +32,7 @@ class Slots {
   struct Setup {
     together::Model model;
     bool has_checkpoints = false;
+    std::function<std::vector<std::int64_t>(int slot)> likely_changes;  ///< see checkpoints.h
     std::uint64_t memory_bytes = 0;
     engine::StatePlace place;
     std::string identity;

@@ -41,7 +41,7 @@ Reading::Reading(const Model& model, Experience& experience, std::string place,
       place_(std::move(place)),
       tickets_(std::move(tickets)) {}
 
-std::int32_t Reading::plan_step(const hooks::PromptStep& step) {
+std::int32_t Reading::plan_step(const PromptStep& step) {
   if (is_over_) { return 0; }
   if (shares_.empty()) {
     position_ = static_cast<std::uint32_t>(step.position);
@@ -56,7 +56,7 @@ std::int32_t Reading::plan_step(const hooks::PromptStep& step) {
       step_ends(position_, position_ + kStepMin, kStepMin, step.checkpoints).front());
 }
 
-void Reading::find_partners(const hooks::PromptStep& step, std::uint32_t tokens) {
+void Reading::find_partners(const PromptStep& step, std::uint32_t tokens) {
   const bool is_futile =
       Clock::now() < experience_.futile_until && tokens < 2 * experience_.futile_tokens;
   if (tokens < kTokensMin || is_futile) { return go_on_alone(nullptr); }
@@ -82,7 +82,7 @@ void Reading::find_partners(const hooks::PromptStep& step, std::uint32_t tokens)
   if (!offered.empty()) { start(step, tokens, now, offered); }
 }
 
-void Reading::start(const hooks::PromptStep& step, std::uint32_t tokens, const Measurement& own,
+void Reading::start(const PromptStep& step, std::uint32_t tokens, const Measurement& own,
                     std::vector<std::size_t> offered) {
   const std::uint32_t streams = model_.settings.kv_unified ? 1 : llama_n_seq_max(model_.context);
   std::erase_if(offered, [&](std::size_t it) {

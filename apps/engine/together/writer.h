@@ -1,7 +1,5 @@
 #pragma once
 
-#include <murmur_prompt_hooks.h>
-
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -10,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "../steps.h"
 #include "model.h"
 #include "pipeline.h"
 
@@ -36,7 +35,7 @@ class Reading {
           std::vector<std::string> tickets);
 
   /// Returns the position at which the next step ends, or 0 to leave that step to the server.
-  [[nodiscard]] std::int32_t plan_step(const hooks::PromptStep& step);
+  [[nodiscard]] std::int32_t plan_step(const PromptStep& step);
   /// Computes the graph of the step that plan_step() has just planned.
   [[nodiscard]] ggml_status compute(const hooks::Step& batch, ggml_cgraph* graph, ggml_cplan* plan);
   /// Returns, once, the tickets of the partners whose work was used. Any thread may call it.
@@ -45,8 +44,8 @@ class Reading {
   void go_on_alone(const char* why);
 
  private:
-  void find_partners(const hooks::PromptStep& step, std::uint32_t tokens);
-  void start(const hooks::PromptStep& step, std::uint32_t tokens, const Measurement& own,
+  void find_partners(const PromptStep& step, std::uint32_t tokens);
+  void start(const PromptStep& step, std::uint32_t tokens, const Measurement& own,
              std::vector<std::size_t> offered);
   [[nodiscard]] std::vector<std::string> wait_for_results(std::uint32_t tokens);
   /// Returns cost_at() for the next tokens.

@@ -100,8 +100,7 @@ TEST(JobContext, SurvivesItsHeader) {
   JobContext context{
       .custody = {Audience::Device, Asker::Own, UINT64_MAX, true, true},
       .helpers = {.partners = {"/run/a b", {"YQ==", "Yg=="}}, .writer = {"s", {"#1"}}},
-      .is_background = true,
-      .is_ahead = true};
+      .is_background = true};
   context.custody.sources.add(7);
   for (const std::vector<std::string>& only : {std::vector<std::string>{"Pi, too", "pi"}, {}}) {
     context.custody.only = only;

@@ -25,7 +25,6 @@ void each_field(const auto& visit, auto&... contexts) {
   visit("holders", contexts.helpers.holders...);
   visit("writer", contexts.helpers.writer...);
   visit("background", contexts.is_background...);
-  visit("ahead", contexts.is_ahead...);
 }
 
 using DeviceNames = std::optional<std::vector<std::string>>;

@@ -31,7 +31,6 @@ struct JobContext {
   Custody custody = {.asker = Asker::Member};
   Helpers helpers = {};
   bool is_background = false;  ///< the engine may drop its prompt as soon as it is cancelled
-  bool is_ahead = false;  ///< it gets no answer; its prompt is read up to the last question, later
 
   friend bool operator==(const JobContext&, const JobContext&) = default;
 };

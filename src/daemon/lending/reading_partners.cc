@@ -13,10 +13,12 @@
 
 #include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/encoding.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/driver/node_driver.h"
 #include "daemon/lending/node_lending.h"
+#include "engine/own_routes.h"
 #include "engine/worker_protocol.h"
 #include "lending/engine_exchange.h"
 #include "models/names.h"
@@ -173,8 +175,10 @@ class ReadingPartners::Impl : public std::enable_shared_from_this<Impl> {
         !driver_.engine().info().helps_members || config_.work_for == kWorkForSelf) {
       return states_->end_call(ticket);
     }
-    const std::string order = "give " + to_base64(states_place_) + " " + ticket;
-    driver_.engine().query(engine::kStatesRoute, std::make_shared<const std::string>(order),
+    openai::JsonWriter call;
+    call.begin_object().member("place", to_base64(states_place_)).member("ticket", ticket);
+    const std::string order = call.end_object().take();
+    driver_.engine().query(engine::kGiveRoute, std::make_shared<const std::string>(order),
                            [self = weak_from_this(), ticket](const auto& reply) {
                              // A long transfer outlasts the query, which then counts as failed.
                              const auto* const failure = std::get_if<Failure>(&reply);

@@ -1,5 +1,5 @@
 // Chooses the checkpoints of a cache that cannot be cut back: a recurrent state, or a sliding
-// window. A changed prompt is read again from the last checkpoint before the change. C++17; pure.
+// window. A changed prompt is read again from the last checkpoint before the change.
 #pragma once
 
 #include <algorithm>
