@@ -78,12 +78,12 @@ Rater::Rater(const Recording& recording, std::size_t rounds, std::vector<Scores>
       best_model_(best_model_in(recording, rounds)) {}
 
 Rating Rater::rating(const Scores& scores) const {
-  return {accuracy(scores), comparison_.by_skill(scores)};
+  return {share_interval(scores), comparison_.by_skill(scores)};
 }
 
 void Rater::rate_members(Summary& summary) const {
   for (std::size_t i = 0; i < members_.size(); ++i) {
-    summary.members[i].accuracy = accuracy(members_[i]);
+    summary.members[i].accuracy = share_interval(members_[i]);
     summary.members[i].by_skill = comparison_.by_skill(members_[i]);
   }
   summary.best_member = comparison_.best_member();
@@ -93,12 +93,12 @@ void Rater::rate_members(Summary& summary) const {
 
 void Rater::rate(const Scores& scores, std::span<const std::uint32_t> texts,
                  SettingSummary& setting) const {
-  setting.accuracy = accuracy(scores);
+  setting.accuracy = share_interval(scores);
   setting.by_skill = comparison_.by_skill(scores);
   setting.over_best_member = comparison_.over_best_member(scores);
   setting.over_best_by_skill = comparison_.over_best_by_skill(scores);
   if (const auto as_often = asked_as_often(recording_, best_model_, texts)) {
-    setting.best_asked_as_often = accuracy(*as_often);
+    setting.best_asked_as_often = share_interval(*as_often);
   }
 }
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "base/interval.h"
 #include "lab/eval/baselines.h"
-#include "lab/eval/statistics.h"
 #include "lab/eval/summary.h"
 
 namespace murmur::eval {

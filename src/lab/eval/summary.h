@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "base/interval.h"
 #include "lab/eval/dataset.h"
 #include "lab/eval/journal.h"
 #include "lab/eval/setting.h"
-#include "lab/eval/statistics.h"
 
 namespace murmur::eval {
 
@@ -68,7 +68,7 @@ struct SettingSummary {
   std::uint64_t tokens = 0;  ///< of these texts
   std::uint64_t sure = 0;    ///< answers whose vote was sure; counted only in a replay
   std::uint64_t sure_right = 0;
-  std::uint64_t bytes = 0;   ///< between nodes
+  std::uint64_t bytes = 0;  ///< between nodes
   std::uint64_t missing_proposals = 0;
 };
 

@@ -1,6 +1,6 @@
 #include "lab/eval/ruler/ruler_summary.h"
 
-#include "lab/eval/statistics.h"
+#include "base/interval.h"
 
 namespace murmur::eval {
 namespace {
@@ -22,10 +22,10 @@ RulerRow ruler_row(const RulerDesign& design, const RulerTrials& trials, const s
         row.seconds += trial.seconds;
       }
     }
-    row.by_task.push_back(accuracy(scores));
+    row.by_task.push_back(share_interval(scores));
     all.insert(all.end(), scores.begin(), scores.end());
   }
-  row.score = accuracy(all);  // all tasks have equally many samples
+  row.score = share_interval(all);  // all tasks have equally many samples
   const std::size_t answered = all.size() - row.refused - row.failed;
   if (answered > 0) { row.seconds /= static_cast<double>(answered); }
   return row;

@@ -1,18 +1,21 @@
-#include "lab/eval/statistics.h"
+#include "base/interval.h"
 
 #include <algorithm>
+#include <boost/math/distributions/students_t.hpp>
 #include <cmath>
+#include <limits>
 #include <numeric>
 #include <vector>
 
 #include "base/result.h"
 
-namespace murmur::eval {
+namespace murmur {
 namespace {
 
 constexpr double kZ = 1.959963984540054;  // for 95%
 
 double mean_of(std::span<const double> values) {
+  if (values.empty()) { return 0; }
   return std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
 }
 
@@ -47,7 +50,31 @@ Interval wilson(double share, double count) {
 
 }  // namespace
 
-Interval accuracy(std::span<const double> scores) {
+double student_t_95(std::size_t degrees) {
+  MURMUR_ASSERT(degrees >= 1);
+  const boost::math::students_t distribution(static_cast<double>(degrees));
+  return boost::math::quantile(distribution, 0.975);
+}
+
+Interval t_interval(std::span<const double> values) {
+  return t_interval_around(mean_of(values), values);
+}
+
+Interval t_interval_around(double centre, std::span<const double> values) {
+  if (values.size() < 2) {
+    constexpr double kInfinity = std::numeric_limits<double>::infinity();
+    return {centre, -kInfinity, kInfinity};
+  }
+  const double mean = mean_of(values);
+  double squares = 0;
+  for (const double value : values) { squares += (value - mean) * (value - mean); }
+  const auto count = static_cast<double>(values.size());
+  const double margin =
+      student_t_95(values.size() - 1) * std::sqrt(squares / ((count - 1) * count));
+  return {centre, centre - margin, centre + margin};
+}
+
+Interval share_interval(std::span<const double> scores) {
   if (scores.empty()) { return {0, 0, 1}; }
   const bool binary = std::all_of(scores.begin(), scores.end(),
                                   [](double score) { return score == 0 || score == 1; });
@@ -63,4 +90,4 @@ Interval paired_difference(std::span<const double> first, std::span<const double
   return adjusted_normal(differences, {.count = 2, .sum = 0, .squares = 1}, -1);
 }
 
-}  // namespace murmur::eval
+}  // namespace murmur

@@ -1,11 +1,11 @@
-#include "lab/eval/statistics.h"
+#include "base/interval.h"
 
 #include <gtest/gtest.h>
 
 #include <cmath>
 #include <vector>
 
-namespace murmur::eval {
+namespace murmur {
 namespace {
 
 std::vector<double> right(int count, int of) {
@@ -16,22 +16,22 @@ std::vector<double> right(int count, int of) {
 
 // Values of Wilson's formula, computed by hand with z = 1.95996.
 TEST(Accuracy, HasWilsonsInterval) {
-  const Interval half = accuracy(right(50, 100));
+  const Interval half = share_interval(right(50, 100));
   EXPECT_DOUBLE_EQ(half.mean, 0.5);
   EXPECT_NEAR(half.low, 0.4038, 1e-4);
   EXPECT_NEAR(half.high, 0.5962, 1e-4);
-  const Interval none = accuracy(right(0, 10));
+  const Interval none = share_interval(right(0, 10));
   EXPECT_EQ(none.low, 0);
   EXPECT_NEAR(none.high, 0.2775, 1e-4);
-  EXPECT_NEAR(accuracy(right(10, 10)).low, 0.7225, 1e-4);
+  EXPECT_NEAR(share_interval(right(10, 10)).low, 0.7225, 1e-4);
 }
 
 TEST(Accuracy, RepeatedQuestionsUseTheNormalIntervalWithFourArtificialOnes) {
-  const Interval estimate = accuracy(std::vector<double>{0.5, 1, 0, 0.5});
+  const Interval estimate = share_interval(std::vector<double>{0.5, 1, 0, 0.5});
   EXPECT_DOUBLE_EQ(estimate.mean, 0.5);
   // Eight values: 0.5, 1, 0, 0.5 and 1, 1, 0, 0; their variance is 3.5 / 8 - 0.25.
   EXPECT_NEAR(estimate.high - 0.5, 1.959964 * std::sqrt(0.1875 / 8), 1e-5);
-  EXPECT_EQ(accuracy({}).high, 1);
+  EXPECT_EQ(share_interval({}).high, 1);
 }
 
 TEST(PairedDifference, RemovesWhatBothHaveInCommon) {
@@ -60,4 +60,4 @@ TEST(PairedDifference, IsNeverCertainAndStaysWithinItsBounds) {
 }
 
 }  // namespace
-}  // namespace murmur::eval
+}  // namespace murmur
