@@ -32,7 +32,13 @@ else()
   murmur_find(utf8proc utf8proc.h utf8proc)
   murmur_find(libzip zip.h zip)  # its CMake package requires its command-line tools
 endif()
-murmur_find(uchardet uchardet/uchardet.h uchardet)
+set(ced ${PROJECT_SOURCE_DIR}/build/compact_enc_det)  # scripts/setup unpacks it there
+add_library(compact_enc_det STATIC ${ced}/compact_enc_det/compact_enc_det.cc
+  ${ced}/compact_enc_det/compact_enc_det_hint_code.cc ${ced}/util/encodings/encodings.cc
+  ${ced}/util/languages/languages.cc)
+target_include_directories(compact_enc_det SYSTEM PUBLIC ${ced})
+target_compile_options(compact_enc_det PRIVATE -w -Wno-narrowing -O1)
+set_target_properties(compact_enc_det PROPERTIES CXX_STANDARD 14)  # its own
 murmur_find(libgumbo gumbo.h gumbo)
 murmur_find(libmd4c md4c.h md4c)
 find_path(libstb_INCLUDE_DIR stb/stb_image.h HINTS ${MURMUR_LLAMA_CPP_DIR}/vendor

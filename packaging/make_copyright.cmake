@@ -87,8 +87,8 @@ function(add_static_libraries)
     endforeach()
   endforeach()
   add_notice("The sources of the libraries above"
-    "They are Debian's source packages of these names and versions, unchanged. uchardet is used under
-the Mozilla Public License 1.1. libseccomp, in the programs for Linux, is under the GNU LGPL 2.1;
+    "They are Debian's source packages of these names and versions, unchanged.
+libseccomp, in the programs for Linux, is under the GNU LGPL 2.1;
 scripts/release in Murmur's source links the programs with another version of it.")
   add_file("GNU LGPL 2.1" /usr/share/common-licenses/LGPL-2.1)
   add_notice("The C++ library" "That of GCC with its Runtime Library Exception, or that of LLVM with
@@ -138,6 +138,7 @@ if(EXISTS ${valijson_notice})
 else()
   add_debian_package(Valijson libvalijson-dev BSD-2-Clause)
 endif()
+add_file(compact_enc_det ${PROJECT}/build/compact_enc_det/LICENSE)
 add_notice(Boost "Under the Boost Software License 1.0, which asks for no notice in compiled programs.")
 if(TARGET_DIR)
   add_static_libraries()

@@ -4,7 +4,7 @@
 
 BREW_PACKAGES=(bash coreutils findutils gnu-sed gnu-tar grep util-linux cmake ninja ccache llvm node
   python boost cli11 spdlog openssl@3 curl libedit tomlplusplus utf8proc sqlite icu4c libxml2 libzip
-  uchardet gumbo-parser md4c zstd poppler valijson googletest)
+  gumbo-parser md4c zstd poppler valijson googletest)
 
 if ! command -v brew >/dev/null; then
   echo 'error: on a Mac this needs Homebrew; install it as brew.sh says, and try again' >&2

@@ -9,7 +9,7 @@ readonly GCC_PACKAGES=(gxx_impl_linux-64=14.3.0=h2185e75_18 sysroot_linux-64=2.2
   gxx_impl_linux-aarch64=14.3.0=h584b346_18 sysroot_linux-aarch64=2.28=h585391f_9)
 
 # Debian 12's source packages, which apt checks against Debian's signed index.
-readonly SOURCE_PACKAGES=(zlib libzstd sqlite3 icu libxml2 libzip uchardet utf8proc openssl curl
+readonly SOURCE_PACKAGES=(zlib libzstd sqlite3 icu libxml2 libzip utf8proc openssl curl
   ncurses libedit libseccomp googletest cld2)
 # Gumbo 0.10.1, Debian's version, as an npm package ships it.
 readonly GUMBO_PACKAGE=gumbo-parser@0.3.0

@@ -28,8 +28,6 @@ target_compile_definitions(sqlite3 PRIVATE SQLITE_OMIT_LOAD_EXTENSION HAVE_USLEE
 library(gumbo FILES gumbo/src/*.c HEADERS gumbo/src/gumbo.h gumbo/src/tag_enum.h)
 library(utf8proc FILES utf8proc/utf8proc.c HEADERS utf8proc/utf8proc.h)
 target_compile_definitions(utf8proc PRIVATE UTF8PROC_STATIC)
-library(uchardet FILES uchardet/src/*.cpp uchardet/src/LangModels/*.cpp
-  HEADERS uchardet/src/uchardet.h INTO uchardet)
 library(md4c FILES md4c/src/md4c.c HEADERS md4c/src/md4c.h)
 
 set(cld2_files cldutil cldutil_shared compact_lang_det compact_lang_det_hint_code

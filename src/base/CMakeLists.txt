@@ -1,1 +1,1 @@
-murmur_module(base LIBRARIES Boost::headers ICU::uc uchardet)
+murmur_module(base LIBRARIES Boost::headers ICU::uc compact_enc_det)

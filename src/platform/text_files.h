@@ -17,7 +17,7 @@ namespace murmur {
 [[nodiscard]] Result<std::string> read_text(int descriptor, const std::string& name,
                                             std::size_t bytes_max,
                                             Alphabet alphabet = Alphabet::Unicode,
-                                            std::string_view assumed = kWesternEncoding);
+                                            std::string_view assumed = {});
 
 /// Reads from a descriptor like read_text(), but returns the bytes as they are.
 [[nodiscard]] Result<std::string> read_bytes(int descriptor, const std::string& name,
@@ -26,7 +26,7 @@ namespace murmur {
 /// Reads a file like read_text(), with the errors of read_file().
 [[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max,
                                                  Alphabet alphabet = Alphabet::Unicode,
-                                                 std::string_view assumed = kWesternEncoding);
+                                                 std::string_view assumed = {});
 
 /// Reads keys or certificates like read_private_file(), and decodes them.
 [[nodiscard]] Result<std::string> read_private_text_file(const std::string& path,

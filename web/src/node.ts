@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals';
 import { createParser } from 'eventsource-parser';
 import type { Batch, Order } from './batches/batch.ts';
+import { headBytes, type Start } from './batches/preview.ts';
 import { type Coded, type ErrorBody, type Failure, failureOf, NodeError, paired } from './coded.ts';
 
 const keptKey = 'murmur.key';
@@ -359,6 +360,14 @@ async function ownBatch(id: string): Promise<Batch[]> {
     keepOwnBatches((ids) => ids.filter((it) => it !== id));
     return [];
   }
+}
+
+/** Lets the node read the start of a file as a batch would. It keeps nothing. */
+export async function previewBatch(file: Blob, encoding?: string | null) {
+  const bytes = new Uint8Array(await file.slice(0, headBytes).arrayBuffer());
+  const start = btoa(Array.from(bytes, (it) => String.fromCharCode(it)).join(''));
+  const whole = file.size <= headBytes;
+  return (await post('/v1/batches/preview', { start, whole, encoding })) as Start;
 }
 
 /** Gives the node a file and starts a batch on it. If the batch is refused, deletes the file. */

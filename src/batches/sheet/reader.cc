@@ -110,10 +110,37 @@ bool is_one_json_value(std::string_view text) {
 }  // namespace
 
 std::string encoding_by_start(std::string_view bytes) {
-  std::string sample;
-  add_telling_sample(bytes.substr(0, kStartBytes), sample);
-  const std::string guess = guess_encoding(sample);
-  return guess.empty() ? std::string(kWesternEncoding) : guess;
+  if (wide_encoding_of(bytes) || bytes.starts_with("\xEF\xBB\xBF")) { return {}; }
+  // The bytes may end within a character.
+  const std::string_view start = bytes.substr(0, kStartBytes);
+  const bool is_cut = start.size() == kStartBytes;
+  return guess_encoding(start.substr(0, is_cut ? start.find_last_of("\r\n") : start.size()));
+}
+
+Result<Preview> preview_of(std::string_view bytes, const std::string& encoding, bool is_whole) {
+  constexpr std::size_t kRowsMax = 50;
+  if (auto foreign = foreign_format(bytes)) { return Error{*std::move(foreign)}; }
+  if (!wide_encoding_of(bytes) && bytes.substr(0, bytes.find('\n')).contains('\0')) {
+    return Error{say("sheet_not_text")};
+  }
+  Preview it{.guess = encoding_by_start(bytes)};
+  TextDecoder decoder(kRecordBytesMax);
+  decoder.assume(encoding.empty() ? it.guess : encoding);
+  decoder.add(bytes);
+  if (is_whole || bytes.find_first_of("\r\n") == std::string_view::npos) { decoder.finish(); }
+  while (const auto line = decoder.next_line()) {
+    it.text += *line ? **line : std::string(kLostLine) + '\n';
+  }
+  const std::optional<TableHead> head = find_table_head(it.text);
+  if (!head) { return it; }
+  it.table.push_back(head->row.cells);
+  CsvReader rows(std::string_view(it.text).substr(head->end), head->separator);
+  while (!rows.at_end() && it.table.size() < kRowsMax) {
+    if (CsvRow row = rows.next_row(); used_cells(row) > 0) {
+      it.table.push_back(std::move(row.cells));
+    }
+  }
+  return it;
 }
 
 class Reader::State {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.h"
 #include "base/say.h"
 #include "batches/sheet/task.h"
 
@@ -54,7 +55,20 @@ struct Layout {
 };
 
 /// Returns the encoding that a reader assumes for lines that are not Unicode, if its task has none.
+/// It is empty if the start is Unicode.
 [[nodiscard]] std::string encoding_by_start(std::string_view bytes);
+
+/// The start of a file, as a Reader would see it.
+struct Preview {
+  std::string guess;      ///< see encoding_by_start()
+  std::string text = {};  ///< its whole lines
+  std::vector<std::vector<std::string>> table =
+      {};  ///< the header and the first rows, if it is CSV
+};
+
+/// Fails if the bytes begin no plain text. `encoding` is that of a task, and may be empty.
+[[nodiscard]] Result<Preview> preview_of(std::string_view bytes, const std::string& encoding,
+                                         bool is_whole);
 
 inline constexpr std::size_t kRecordBytesMax = std::size_t{1} << 20;
 

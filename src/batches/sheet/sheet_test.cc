@@ -210,8 +210,7 @@ TEST(SheetTable, TheSizeOfThePiecesChangesNothing) {
 TEST(SheetFile, AUselessOneFailsWithItsCure) {
   EXPECT_TRUE(has(failure_of(table_task(), "PK\3\4....xl/workbook.xml"), "save the sheet as CSV"));
   EXPECT_TRUE(has(failure_of(lines_task(), "%PDF-1.7\n"), "its folder"));
-  EXPECT_TRUE(has(failure_of(table_task(), "id,text\n1,\xA7\x41\xA6\x6E\xB6\xDC\xA1\xA3\xB4\xF6\n"),
-                  "save the file as UTF-8"));
+  EXPECT_TRUE(has(failure_of(table_task(), "id,text\n1,\x01\x02\xFF\n"), "save the file as UTF-8"));
   EXPECT_TRUE(has(failure_of(table_task(), "id;review\n1;x\n"), "has: id, review"));
   EXPECT_TRUE(has(failure_of(table_task(), "text,text\n1,2\n"), "two columns"));
   EXPECT_TRUE(has(failure_of(table_task(), "id,text\n"), "no records"));

@@ -6,7 +6,7 @@
 #include "api/json/json_members.h"
 #include "api/json/json_writer.h"
 #include "base/text.h"
-#include "base/text_decoder.h"
+#include "base/text_encoding.h"
 
 namespace murmur::sheet {
 namespace {

@@ -332,7 +332,7 @@ Result<void> choose_encoding(BatchInput& input, std::string_view start) {
   Result<void> read =
       input.file.each_line([&](std::string_view line) { add_telling_sample(line, sample); });
   const std::string guess = guess_encoding(sample);
-  if (guess.empty()) { return read; }
+  if (guess.empty() || !is_known_encoding(guess)) { return read; }
   // A stored batch is found by its task, which names no encoding that the node takes by itself.
   if (guess != kWesternEncoding || guess != sheet::encoding_by_start(start)) {
     input.task->encoding = guess;

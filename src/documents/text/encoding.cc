@@ -95,15 +95,11 @@ Decoded with_damage_noted(std::string_view text) {
 }
 
 Result<Decoded> decode_by_guess(std::string_view bytes) {
-  std::string sample;
-  add_telling_sample(bytes, sample);
-  const std::string encoding = guess_encoding(sample);
+  const std::string encoding = guess_encoding(bytes);
   if (encoding.empty()) { return with_damage_noted(bytes); }
+  if (!is_known_encoding(encoding)) { return Error{say("file_encoding_unknown")}; }
   // This also reads files in which some lines are UTF-8.
   const Result<std::string> text = decode_text(bytes, Alphabet::Unicode, encoding);
-  if (!text && encoding == kWesternEncoding && looks_like_other_script(sample)) {
-    return Error{say("file_encoding_unknown")};
-  }
   Decoded decoded = with_damage_noted(text ? *text : to_utf8(bytes, encoding).value_or(""));
   decoded.notes.push_back(say("encoding_guessed", encoding));
   return decoded;

@@ -9,7 +9,7 @@
 
 #include "base/key_spelling.h"
 #include "base/text.h"
-#include "base/text_decoder.h"
+#include "base/text_encoding.h"
 #include "lab/eval/composed.h"
 #include "lab/eval/json_lines.h"
 #include "lab/eval/question_table.h"
@@ -82,15 +82,11 @@ std::string guessed_encoding(const std::string& path) {
   if (!std::filesystem::is_regular_file(path, error)) { return {}; }
   const Result<std::string> bytes = read_file(path, kBytesMax);
   if (!bytes || wide_encoding_of(*bytes)) { return {}; }
-  std::string sample;
-  add_telling_sample(*bytes, sample);
-  return guess_encoding(sample);
+  return guess_encoding(*bytes);
 }
 
 Result<std::vector<Question>> load_dataset(const std::string& path) {
-  const std::string guess = guessed_encoding(path);
-  const auto text =
-      read_text_file(path, kBytesMax, Alphabet::Unicode, guess.empty() ? kWesternEncoding : guess);
+  const auto text = read_text_file(path, kBytesMax, Alphabet::Unicode, guessed_encoding(path));
   if (!text) { return text.error(); }
   auto questions = parse_dataset(*text);
   if (!questions) { return Error{path + ": " + questions.error().message}; }

@@ -16,9 +16,11 @@
 #include "api/chat/api_error.h"
 #include "api/json/json_reader.h"
 #include "api/json/sentence_json.h"
+#include "base/encoding.h"
 #include "base/numbers.h"
 #include "base/result.h"
 #include "base/say.h"
+#include "base/text_encoding.h"
 #include "batches/jobs/paging.h"
 #include "batches/jobs/stored_batches.h"
 #include "batches/sheet/reader.h"
@@ -259,6 +261,39 @@ asio::awaitable<Response> post_batch(JobCall& call) {
     return add_ordered_batch(database, record);
   };
   co_return co_await batch_response(call, batch->id, jobs::Access::Add, std::move(add));
+}
+
+asio::awaitable<Response> post_batch_preview(JobCall& call) {
+  constexpr std::size_t kStartBytesMax = 256U << 10U;
+  openai::JsonReader reader(call.request.body, kOrderLimits);
+  const Field root = reader.root();
+  const auto bytes = from_base64(root["start"].text().value_or("?"));
+  if (!bytes || bytes->size() > kStartBytesMax) {
+    root["start"].complain("must be at most the first 256 kB of a file, in base64");
+  }
+  const std::string encoding = encoding_named(root["encoding"].text().value_or(""));
+  if (!encoding.empty() && !is_known_encoding(encoding)) {
+    root["encoding"].complain("must be a name such as windows-1250, gb18030 or shift_jis");
+  }
+  const bool is_whole = root["whole"].boolean().value_or(false);
+  if (const auto& problem = reader.problem()) {
+    co_return error_response(
+        {.message = problem->message, .param = problem->path, .code = "invalid_value"});
+  }
+  const Result<sheet::Preview> preview = sheet::preview_of(*bytes, encoding, is_whole);
+  if (!preview) {
+    co_return error_response(
+        {.message = preview.error().message, .param = "start", .code = "invalid_value"});
+  }
+  openai::JsonWriter out;
+  out.begin_object().member("guess", preview->guess).member("text", preview->text);
+  out.key("table").begin_array();
+  for (const std::vector<std::string>& row : preview->table) {
+    out.begin_array();
+    for (const std::string& cell : row) { out.value(cell); }
+    out.end_array();
+  }
+  co_return Response{.body = out.end_array().end_object().take()};
 }
 
 asio::awaitable<Response> get_batches(JobCall& call) {

@@ -9,6 +9,8 @@ namespace murmur::http {
 /// Answers once the batch is safe on the disk. A request whose Request::work_id has made a batch
 /// already gets that batch.
 [[nodiscard]] asio::awaitable<Response> post_batch(JobCall& call);
+/// Shows how a task would read the start of a file, and keeps nothing.
+[[nodiscard]] asio::awaitable<Response> post_batch_preview(JobCall& call);
 [[nodiscard]] asio::awaitable<Response> get_batches(JobCall& call);
 [[nodiscard]] asio::awaitable<Response> get_batch(JobCall& call);
 [[nodiscard]] asio::awaitable<Response> post_batch_cancel(JobCall& call);

@@ -32,6 +32,7 @@ constexpr std::array kJobRoutes{
     JobRoute{"GET", "/v1/files/*/content", nullptr, get_file_content},
     JobRoute{"GET", "/v1/batches", get_batches},
     JobRoute{"POST", "/v1/batches", post_batch},
+    JobRoute{"POST", "/v1/batches/preview", post_batch_preview},
     JobRoute{"GET", "/v1/batches/*", get_batch},
     JobRoute{"DELETE", "/v1/batches/*", remove_batch},
     JobRoute{"POST", "/v1/batches/*/cancel", post_batch_cancel},

@@ -37,43 +37,6 @@ async function assertUsable(page) {
   assert.deepEqual(await page.locator('html, .top, main, .card').evaluateAll(tooWide), []);
 }
 
-test('the preview finds the kind, the header and the text', { skip }, async () => {
-  const { decoded, isBinary, kindOf, previewOf } = await pageModule('batches/preview.ts');
-  const look = (name, bytes, isWhole = true) => {
-    const head = decoded(Buffer.from(bytes));
-    const kind = kindOf(name, head);
-    const { columns, rows, wordiest } = previewOf(head, kind, isWhole);
-    return [kind, wordiest, ...[columns, ...rows].map((it) => it.join('|'))];
-  };
-  const table = ['csv', 'Text', 'id|Text', '1|Süß, wirklich'];
-  for (const bytes of [
-    '\ufeffid,Text\r\n1,"Süß, wirklich"\r\n',
-    'id;Text\r1;Süß, wirklich',
-    'sep=|\nid|Text\n1|Süß, wirklich\n',
-    'Export of May\n\nid;Text\n1;Süß, wirklich\n',
-    'Export of May;\nid;Text\n\n1;Süß, wirklich\n',
-    Buffer.from('id;Text\n1;Süß, wirklich\n', 'latin1'),
-    Buffer.from('\ufeffid\tText\r\n1\tSüß, wirklich\r\n', 'utf16le'),
-  ])
-    assert.deepEqual(look('a.CSV', bytes), table, String(bytes));
-  assert.deepEqual(look('', 'id\tText\n1\tSüß, wirklich'), table);
-  assert.deepEqual(look('a.csv', 'id,Text\n1,"Süß, wirklich"\n2,"cut o', false), table);
-  assert.deepEqual(look('a.csv', 'a,b\n5" disk,"say\n""hi"""').slice(3), ['5" disk|say\n"hi"']);
-  assert.deepEqual(look('a.csv', 'Text\nYes, good').slice(2), ['Text', 'Yes, good']);
-  assert.deepEqual(look('a.txt', 'Yes, good\n\nNo, bad'), [
-    'lines',
-    '',
-    '',
-    'Yes, good',
-    'No, bad',
-  ]);
-  const objects = '{"n":1,"constructor":"很好 very"}\noops\n{"n":[2]}';
-  assert.deepEqual(look('', objects).slice(2), ['n|constructor', '1|很好 very', '[2]|']);
-  assert.equal(look('a.jsonl', '{"custom_id":"a","body":{}}')[0], 'requests');
-  assert.ok(isBinary(Buffer.from('PK\x03\x04\n')));
-  assert.ok(!isBinary(Buffer.from('PK is short for Pakistan', 'utf16le')));
-});
-
 test('a card says how far its batch is, and what went wrong', { skip }, async (t) => {
   const home = await household(t, four, phone);
   const { node, page } = home;
@@ -278,6 +241,51 @@ test('the first results of plain lines stand beside their texts', { skip }, asyn
   await page.unroute('**/v1/files/f/content'); // the node has no such file
   await page.reload();
   assert.deepEqual(await rows(), ['yes', 'no']);
+});
+
+test('the preview finds the kind, the header and the text', { skip }, async (t) => {
+  const { kindOf, previewOf } = await pageModule('batches/preview.ts');
+  const node = await (await restartable(t))({ answer: 'ok' });
+  const startOf = (bytes, whole = true) =>
+    clientOf(node, key).post('/batches/preview', {
+      body: { start: Buffer.from(bytes).toString('base64'), whole },
+    });
+  const look = async (name, bytes, whole) => {
+    const start = await startOf(bytes, whole);
+    const kind = kindOf(name, start.text);
+    const { columns, rows, wordiest } = previewOf(start, kind);
+    return [kind, wordiest, ...[columns, ...rows].map((it) => it.join('|'))];
+  };
+  const table = ['csv', 'Text', 'id|Text', '1|Süß, wirklich'];
+  for (const bytes of [
+    '\ufeffid,Text\r\n1,"Süß, wirklich"\r\n',
+    'id;Text\r1;Süß, wirklich',
+    'sep=|\nid|Text\n1|Süß, wirklich\n',
+    'Export of May\n\nid;Text\n1;Süß, wirklich\n',
+    'Export of May;\nid;Text\n\n1;Süß, wirklich\n',
+    Buffer.from('id;Text\n1;Süß, wirklich\n', 'latin1'),
+    Buffer.from('\ufeffid\tText\r\n1\tSüß, wirklich\r\n', 'utf16le'),
+  ])
+    assert.deepEqual(await look('a.CSV', bytes), table, String(bytes));
+  assert.deepEqual(await look('', 'id\tText\n1\tSüß, wirklich'), table);
+  assert.deepEqual(await look('a.csv', 'id,Text\n1,"Süß, wirklich"\n2,"cut o', false), table);
+  const quoted = await look('a.csv', 'a,b\n5" disk,"say\n""hi"""');
+  assert.deepEqual(quoted.slice(3), ['5" disk|say\n"hi"']);
+  assert.deepEqual((await look('a.csv', 'Text\nYes, good')).slice(2), ['Text', 'Yes, good']);
+  assert.deepEqual(await look('a.txt', 'Yes, good\n\nNo, bad'), [
+    'lines',
+    '',
+    '',
+    'Yes, good',
+    'No, bad',
+  ]);
+  const objects = '{"n":1,"constructor":"很好 very"}\noops\n{"n":[2]}';
+  assert.deepEqual((await look('', objects)).slice(2), ['n|constructor', '1|很好 very', '[2]|']);
+  assert.equal((await look('a.jsonl', '{"custom_id":"a","body":{}}'))[0], 'requests');
+  await assert.rejects(startOf('PK\x03\x04\n'), { status: 400 });
+  assert.equal((await startOf(Buffer.from('PK is short', 'utf16le'))).text, 'PK is short');
+  const russian = await startOf(Buffer.from('c4eee1f0fbe920e4e5edfc2c20e4f0f3e7fcff', 'hex'));
+  assert.deepEqual([russian.guess, russian.text], ['windows-1251', 'Добрый день, друзья']);
 });
 
 test('the node reads an old encoding as the preview shows it', { skip }, async (t) => {

@@ -1,23 +1,16 @@
 // The batch that is not started yet. Its settings outlast a reload of the tab; its file does not.
 import { computed, effect, signal } from '@preact/signals';
+import { NodeError } from '../coded.ts';
 import { sizeOf } from '../documents/texts.ts';
 import { words } from '../language.ts';
+import { previewBatch } from '../node.ts';
 import type { ModelChoice, Task } from './batch.ts';
 import { type Settings, settingsOf, usualSettings } from './order.ts';
-import {
-  decoded,
-  encodingOf,
-  headBytes,
-  isBinary,
-  type Kind,
-  kindOf,
-  previewOf,
-} from './preview.ts';
+import { headBytes, type Kind, kindOf, previewOf, type Start } from './preview.ts';
 
 /** The largest file that a node takes for a batch. */
 const bytesMax = 200 * 2 ** 20;
 const kept = 'murmur.batch';
-const usualEncoding = 'windows-1252';
 
 interface Draft extends Settings {
   /** Undefined: the user has not chosen to paste. */
@@ -46,9 +39,7 @@ export const edit = (changes: Partial<Draft>) => (draft.value = { ...draft.value
 
 interface Chosen {
   file: File;
-  head: Uint8Array;
-  /** Whether its encoding is not Unicode, and so only a guess. */
-  isLegacy: boolean;
+  start: Start;
 }
 
 export const chosen = signal<Chosen | undefined>(undefined);
@@ -61,26 +52,42 @@ export const calls = signal(0);
 
 /** The user's own choices about the present texts. Undefined: the page guesses. */
 export const chosenKind = signal<Kind | undefined>(undefined);
-export const chosenEncoding = signal(usualEncoding);
+export const chosenEncoding = signal<string | undefined>(undefined);
 export const chosenColumn = signal<string | undefined>(undefined);
 
 export const hasTexts = computed(() => !!chosen.value || draft.value.pasted !== undefined);
 /** Of a file that is not Unicode. The node gets it too, so that it reads what the preview shows. */
 export const legacyEncoding = computed(() =>
-  chosen.value?.isLegacy ? chosenEncoding.value : undefined,
+  chosen.value?.start.guess ? (chosenEncoding.value ?? chosen.value.start.guess) : undefined,
 );
-const head = computed(() =>
-  chosen.value
-    ? decoded(chosen.value.head, legacyEncoding.value)
-    : (draft.value.pasted?.slice(0, headBytes) ?? ''),
-);
-const isWhole = computed(
-  () => (chosen.value?.file.size ?? draft.value.pasted?.length ?? 0) <= headBytes,
-);
+const pasted = computed(() => draft.value.pasted?.slice(0, headBytes));
 export const kind = computed(
-  () => chosenKind.value ?? kindOf(chosen.value?.file.name ?? '', head.value),
+  () =>
+    chosenKind.value ??
+    kindOf(chosen.value?.file.name ?? '', chosen.value?.start.text ?? pasted.value ?? ''),
 );
-export const preview = computed(() => previewOf(head.value, kind.value, isWhole.value));
+
+/** Replaces what the page knows itself: a pasted table, or a file in a chosen encoding. */
+const reread = signal<Start | undefined>(undefined);
+/** Settles once the preview shows the present texts. */
+export let previewing: Promise<unknown> = Promise.resolve();
+effect(() => {
+  const isPastedTable = pasted.value !== undefined && kind.value === 'csv';
+  const file = isPastedTable ? new Blob([pasted.value]) : chosenEncoding.value && chosen.value?.file;
+  if (!isPastedTable) reread.value = undefined;
+  if (!file) return undefined;
+  let isCurrent = true;
+  previewing = previewBatch(file, legacyEncoding.value).then(
+    (start) => isCurrent && (reread.value = start),
+    () => undefined, // starting the batch says what is wrong
+  );
+  return () => void (isCurrent = false);
+});
+
+export const preview = computed(() => {
+  const own = chosen.value?.start ?? { guess: '', text: pasted.value ?? '', table: [] };
+  return previewOf(reread.value ?? own, kind.value);
+});
 
 /** The column with the text; "" stands for all. */
 export const column = computed(() => {
@@ -93,10 +100,10 @@ export const column = computed(() => {
 export const fileToSend = () =>
   chosen.value?.file ?? new File([draft.value.pasted ?? ''], words.value.pastedName);
 
-/** Forgets the texts. Their kind stays only among reused settings. */
+/** Forgets the texts. Their kind and encoding stay only among reused settings. */
 function dropTexts() {
   chosen.value = trouble.value = undefined;
-  if (!isOpen.value) chosenKind.value = undefined;
+  if (!isOpen.value) chosenKind.value = chosenEncoding.value = undefined;
   edit({ pasted: undefined });
 }
 
@@ -112,18 +119,17 @@ export function beginPasting() {
   ++calls.value;
 }
 
-/** Returns the first bytes of a file, or a function that says why it is of no use. */
-async function examined(file: File): Promise<Uint8Array | (() => string)> {
+/** Returns the start of a file, or a function that says why it is of no use. */
+async function examined(file: File): Promise<Start | (() => string)> {
   if (file.size > bytesMax) return () => words.value.tooMuch(sizeOf(file.size), sizeOf(bytesMax));
-  const buffer = await file
-    .slice(0, headBytes)
-    .arrayBuffer()
-    .catch(() => undefined);
-  if (!buffer) return () => words.value.notAFile(file.name);
-  const bytes = new Uint8Array(buffer);
-  if (isBinary(bytes)) return () => words.value.notPlainText(file.name);
-  const isEmpty = file.size <= headBytes && !decoded(bytes).trim();
-  return isEmpty ? () => words.value.emptyFile(file.name) : bytes;
+  try {
+    const start = await previewBatch(file);
+    const isEmpty = file.size <= headBytes && !start.text.trim();
+    return isEmpty ? () => words.value.emptyFile(file.name) : start;
+  } catch (error) {
+    if (!(error instanceof NodeError)) return () => words.value.notAFile(file.name);
+    return () => (error.status === 400 ? words.value.notPlainText(file.name) : words.value.noPreview);
+  }
 }
 
 /** Takes a file in place of the present texts, which stay if it is of no use. */
@@ -134,8 +140,7 @@ export async function choose(files: File[]) {
     trouble.value = found;
   } else {
     dropTexts();
-    const isLegacy = !encodingOf(found).startsWith('utf');
-    chosen.value = { file: file!, head: found, isLegacy };
+    chosen.value = { file: file!, start: found };
   }
   ++calls.value;
 }
@@ -153,11 +158,7 @@ export function reuse(task: Task, models: ModelChoice) {
   edit(settingsOf(task, models));
   chosenColumn.value = task.format === 'lines' ? undefined : (task.column ?? '');
   chosenKind.value = task.format;
-  try {
-    chosenEncoding.value = new TextDecoder(task.encoding ?? usualEncoding).encoding;
-  } catch {
-    chosenEncoding.value = usualEncoding; // a program gave a name that only the node knows
-  }
+  chosenEncoding.value = task.encoding ?? undefined;
   isOpen.value = true;
   ++calls.value;
 }

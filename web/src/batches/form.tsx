@@ -18,6 +18,7 @@ import {
   kind,
   legacyEncoding,
   preview,
+  previewing,
   trouble,
 } from './draft.ts';
 import { Choice, idOf, TextField } from './field.tsx';
@@ -63,6 +64,7 @@ async function start() {
       .arrayBuffer()
       .then(Boolean, () => false);
     if (!isReadable) return void (trouble.value = () => words.value.fileChanged(file.name));
+    await previewing;
     add(await startBatch(file, order(), { signal: abort.signal, onProgress }));
     if (texts() === sentTexts) clearTexts();
   } catch (error) {

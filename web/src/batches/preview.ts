@@ -1,7 +1,6 @@
-// A look at the start of a file. It only helps the user choose: the node reads the file itself.
+// A look at the start of a file. The node decodes it and finds its table.
 // Pure: no page, no network.
 import type { Format, Task } from './batch.ts';
-import { tableOf } from './csv.ts';
 import { objectIn } from './order.ts';
 
 /** "requests" are OpenAI's request lines, which need no task. */
@@ -22,22 +21,15 @@ export const headBytes = 128 * 2 ** 10;
 const rowsShown = 5;
 const columnsShown = 200;
 
-export function encodingOf(bytes: Uint8Array): string {
-  const [a, b, c, d] = bytes;
-  if ((a === 0xff && b === 0xfe) || (a && b === 0 && c && d === 0)) return 'utf-16le';
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b && c === 0 && d)) return 'utf-16be';
-  const text = new TextDecoder().decode(bytes, { stream: true });
-  const [beyondAscii, broken] = [/[^\0-\x7f]/g, /\ufffd/g].map((it) => text.match(it)?.length ?? 0);
-  return 2 * broken! > beyondAscii! ? 'windows-1252' : 'utf-8';
+/** The start of a file as the node reads it. */
+export interface Start {
+  /** The encoding that the node would take; empty for Unicode. */
+  guess: string;
+  /** Whole lines. */
+  text: string;
+  /** The header and the first rows, if the file is taken as a table. */
+  table: string[][];
 }
-
-/** Returns the text of a file's first bytes, which may end within a character. */
-export const decoded = (bytes: Uint8Array, encoding = encodingOf(bytes)) =>
-  new TextDecoder(encoding).decode(bytes, { stream: true });
-
-/** Returns whether a file begins as a workbook, a document or a picture does. */
-export const isBinary = (bytes: Uint8Array) =>
-  /^(%PDF-|\{\\rtf|PK\x03\x04|[^\n]*\0)/.test(decoded(bytes));
 
 const linesOf = (text: string) => text.split(/\r\n?|\n/).filter((it) => it.trim());
 
@@ -75,14 +67,8 @@ function previewOfTable([header = [], ...rows]: string[][]): Preview {
   return { columns, rows: filled, wordiest: wordiest?.name ?? '' };
 }
 
-function wholeLinesOf(head: string, isWhole: boolean): string {
-  const all = head.replace(/\r\n?/g, '\n');
-  return isWhole ? all : all.slice(0, all.lastIndexOf('\n') + 1) || all;
-}
-
-function sampleOf(head: string, kind: Kind, isWhole: boolean): Preview {
-  const text = wholeLinesOf(head, isWhole);
-  if (kind === 'csv') return previewOfTable(tableOf(text));
+function sampleOf({ text, table }: Start, kind: Kind): Preview {
+  if (kind === 'csv') return previewOfTable(table);
   const lines = linesOf(text).slice(0, 10 * rowsShown);
   const objects = kind === 'lines' ? [] : lines.map(objectIn).filter((it) => it !== undefined);
   if (objects.length === 0) return { columns: [], rows: lines.map((it) => [it]), wordiest: '' };
@@ -91,18 +77,18 @@ function sampleOf(head: string, kind: Kind, isWhole: boolean): Preview {
   return { ...previewOfTable(tableOfObjects(objects)), endpoint };
 }
 
-/** Returns the first rows. Unless `isWhole`, the head may end anywhere. */
-export function previewOf(head: string, kind: Kind, isWhole: boolean): Preview {
-  const sample = sampleOf(head, kind, isWhole);
+/** Returns the first rows. */
+export function previewOf(start: Start, kind: Kind): Preview {
+  const sample = sampleOf(start, kind);
   return { ...sample, rows: sample.rows.slice(0, rowsShown) };
 }
 
 const isOpenLine = (result = '') => result.trim() === '[error: unfinished]';
 
 /** Returns the first plain lines that are finished, each beside its result. */
-export function pairsOf(input: string, results: string, isWhole: boolean): Preview {
-  const texts = input.split(/\r\n?|\n/);
-  const rows = wholeLinesOf(results, isWhole)
+export function pairsOf(input: string, results: string): Preview {
+  const texts = input.split('\n');
+  const rows = results
     .replace(/\n$/, '')
     .split('\n')
     .map((result, at) => [texts[at] ?? '', result])
@@ -114,8 +100,8 @@ export function pairsOf(input: string, results: string, isWhole: boolean): Previ
  * Returns the first results that are finished. It keeps the task's column, and those of the node's
  * that are filled.
  */
-export function resultsOf(head: string, task: Task, isWhole: boolean): Preview {
-  const sample = sampleOf(head, task.format, isWhole);
+export function resultsOf(start: Start, task: Task): Preview {
+  const sample = sampleOf(start, task.format);
   const baseOf = (name: string) => name.replace(/_\d+$/, ''); // the node numbers a taken name
   const errorAt = sample.columns.map(baseOf).lastIndexOf('error');
   const isOpen = (row: string[]) =>

@@ -2,10 +2,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { useAttempt } from '../attempt.ts';
 import { words } from '../language.ts';
-import { batchInput, batchResults } from '../node.ts';
+import { batchInput, batchResults, previewBatch } from '../node.ts';
 import { Alert } from '../saying.tsx';
 import { type Batch, hasEnded, linesEnded, resultsName, type Task } from './batch.ts';
-import { decoded, headBytes, pairsOf, type Preview, resultsOf } from './preview.ts';
+import { headBytes, pairsOf, type Preview, resultsOf } from './preview.ts';
 import { Table } from './table.tsx';
 
 const isWhole = ({ status }: Batch) => status === 'completed';
@@ -53,16 +53,15 @@ async function startOf(reply: Promise<Response>, encoding?: string | null) {
     size += value.length;
   }
   void reader.cancel();
-  const bytes = new Uint8Array(await new Blob(pieces).arrayBuffer());
-  return { head: decoded(bytes, encoding ?? undefined), isWhole: size <= headBytes };
+  return previewBatch(new Blob(pieces), encoding);
 }
 
 async function firstResults(batch: Batch, task: Task): Promise<Preview> {
-  const { head, isWhole } = await startOf(batchResults(batch.id));
+  const start = await startOf(batchResults(batch.id));
   // The results of plain lines lack their texts. A program may have deleted the file with those.
   const input =
     task.format === 'lines' && (await startOf(batchInput(batch), task.encoding).catch(() => null));
-  return input ? pairsOf(input.head, head, isWhole) : resultsOf(head, task, isWhole);
+  return input ? pairsOf(input.text, start.text) : resultsOf(start, task);
 }
 
 export function FirstResults({ batch, task }: { batch: Batch; task: Task }) {

@@ -15,6 +15,7 @@ import {
   column,
   draft,
   kind,
+  legacyEncoding,
   preview,
   trouble,
 } from './draft.ts';
@@ -84,10 +85,10 @@ const EncodingChoice = () => (
   <label class="kind">
     {words.value.notUnicode}{' '}
     <select
-      value={chosenEncoding.value}
+      value={legacyEncoding.value}
       onChange={(event) => (chosenEncoding.value = event.currentTarget.value)}
     >
-      {[...new Set([...encodings, chosenEncoding.value])].map((name) => (
+      {[...new Set([...encodings, legacyEncoding.value])].map((name) => (
         <option key={name}>{name}</option>
       ))}
     </select>
@@ -132,7 +133,7 @@ export function Source({ fault }: { fault?: Field }) {
         <TextField name="pasted" label={w.yourLines} example={w.linesExample} fault={fault} />
       )}
       {(file || pastes) && <KindChoice />}
-      {chosen.value?.isLegacy && <EncodingChoice />}
+      {legacyEncoding.value && <EncodingChoice />}
       <FirstRows />
     </div>
   );

@@ -27,6 +27,7 @@ export const en = {
   oneFile: 'A batch takes one file. Give them one after the other.',
   notAFile: (name: string) => `${name} is a folder, or cannot be opened. Choose a single file.`,
   emptyFile: (name: string) => `${name} is empty. Choose a file with some text.`,
+  noPreview: 'The device that serves this page has not read the file. Try again in a moment.',
   notPlainText: (name: string) =>
     `${name} is not plain text. If it is a spreadsheet, save it as CSV, and choose that file.`,
   tooMuch: (size: string, most: string) =>
@@ -104,6 +105,7 @@ export const hant: typeof en = {
   oneFile: '一個批次只能用一個檔案。請逐一提供。',
   notAFile: (name) => `${name} 是資料夾，或無法開啟。請選擇單一檔案。`,
   emptyFile: (name) => `${name} 是空的。請選擇有文字的檔案。`,
+  noPreview: '提供此頁面的裝置沒有讀取這個檔案。請稍後再試。',
   notPlainText: (name) => `${name} 不是純文字。如果是試算表，請另存為 CSV 後再選擇。`,
   tooMuch: (size, most) => `這個檔案有 ${size}，上限是 ${most}。請分成幾個批次。`,
   fileChanged: (name) => `${name} 已被修改或移動。請重新選擇。`,
@@ -171,6 +173,7 @@ export const hans: typeof en = {
   oneFile: '一个批次只能用一个文件。请逐一提供。',
   notAFile: (name) => `${name} 是文件夹，或无法打开。请选择单个文件。`,
   emptyFile: (name) => `${name} 是空的。请选择有文字的文件。`,
+  noPreview: '提供此页面的设备没有读取这个文件。请稍后再试。',
   notPlainText: (name) => `${name} 不是纯文本。如果是电子表格，请另存为 CSV 后再选择。`,
   tooMuch: (size, most) => `这个文件有 ${size}，上限是 ${most}。请分成几个批次。`,
   fileChanged: (name) => `${name} 已被修改或移动。请重新选择。`,
