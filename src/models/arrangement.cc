@@ -61,7 +61,7 @@ bool Housemate::has(std::string_view file) const {
 }
 
 bool Housemate::can_have(const KnownModel& wanted) const {
-  const bool is_listed = !wanted.is_newer || std::ranges::count(newer_models, wanted.name) > 0;
+  const bool is_listed = std::ranges::count(catalogue, wanted.name) > 0;
   return has(wanted.name) || (is_listed && std::ranges::count(unwanted, wanted.name) == 0);
 }
 

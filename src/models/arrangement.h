@@ -49,9 +49,9 @@ struct Housemate {
   std::uint32_t lent_layers = 0;
   /// The figures of the models that its owner has brought. No other device gets their files.
   std::vector<KnownModel> own_models = {};
-  std::vector<std::string> newer_models = {};  ///< those of its catalogue with KnownModel::is_newer
-  std::vector<std::string> unwanted = {};      ///< files that it must not download
-  std::uint64_t download_max = UINT64_MAX;     ///< without its owner being asked
+  std::vector<std::string> catalogue = {};  ///< the names of the models that it could download
+  std::vector<std::string> unwanted = {};   ///< files that it must not download
+  std::uint64_t download_max = UINT64_MAX;  ///< without its owner being asked
 
   [[nodiscard]] bool has(std::string_view file) const;
   [[nodiscard]] bool can_have(const KnownModel& wanted) const;

@@ -18,7 +18,7 @@ Housemate housemate(std::string name, std::uint64_t free_gb, double speed) {
   Housemate it{.device = {std::move(name), free_gb * kGB, speeds, 0.005},
                .memory_bytes = (free_gb + 1) * kGB,
                .lendable_bytes = (free_gb * kGB) - (kGB / 2)};
-  for (const KnownModel& model : catalogue()) { it.newer_models.push_back(model.name); }
+  for (const KnownModel& model : catalogue()) { it.catalogue.push_back(model.name); }
   return it;
 }
 
@@ -137,7 +137,7 @@ TEST(Planner, AnOwnersModelCountsAndStaysOnItsDevice) {
 
 TEST(Planner, GivesAMemberOnlyWhatItsCatalogueHasAndItsOwnerWants) {
   Housemate pc = with_card(housemate("pc", 63, 40), 32, 800);
-  pc.newer_models.clear();
+  std::erase_if(pc.catalogue, [](const std::string& it) { return !it.starts_with("qwen3.5-"); });
   EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-35b-a3b");
   pc.unwanted = {"qwen3.5-35b-a3b"};
   EXPECT_EQ(recommended_for({pc}).model, "qwen3.5-9b");

@@ -93,7 +93,7 @@ Result<KnownModel> read_model(const std::string& name, Entry entry, const Entrie
                 .quality = in.count("quality", 0, 10'000),
                 .dimensions = read_dimensions(in),
                 .projector_bytes = in.count("projector_megabytes", 0, 1'000'000) * kMegabyte,
-                .is_newer = in.truth("newer", false) || is_owners};
+                .is_owners = is_owners};
   in.take("repo", it.repo, "\"OWNER/NAME\"", is_repo);
   in.take("weights", it.weights, "\"OWNER/NAME\"", is_repo);
   in.text("quant", it.quant);
@@ -104,6 +104,7 @@ Result<KnownModel> read_model(const std::string& name, Entry entry, const Entrie
   it.claims.language_count = std::max(named, in.count("language_count", 0, 10'000));
   it.parameters = parameters_in(it.file_bytes, it.quant);
   if (in.error) { return *in.error; }
+  in.rest.erase("newer");  // an owner's catalogue of release 7efe4820 may have it
   if (!in.rest.empty()) {
     return error_at(in.rest.begin()->second->source(), "there is no key " + in.rest.begin()->first);
   }

@@ -47,9 +47,8 @@ struct KnownModel {
   std::uint64_t projector_bytes = 0;  ///< 0: it cannot see
   std::string weights = {};           ///< the maker's repository, if Murmur can convert it
   std::string guesser = {};           ///< the small model that guesses well for it
-  /// Releases that do not report their catalogue lack it, and drop an order that names its file.
-  bool is_newer = true;
-  std::uint64_t hub_bytes = 0;  ///< of its download, by the hub's word; 0: not known
+  bool is_owners = true;              ///< the catalogue of the release lacks it
+  std::uint64_t hub_bytes = 0;        ///< of its download, by the hub's word; 0: not known
 
   [[nodiscard]] std::uint64_t download_bytes() const {
     return hub_bytes > 0 ? hub_bytes : file_bytes + projector_bytes;

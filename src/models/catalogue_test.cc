@@ -50,10 +50,6 @@ TEST(Catalogue, KeepsTheNamesThatAReleaseListed) {
   }
 }
 
-TEST(Catalogue, OnlyTheModelsOfRelease50c2586aMayBeNamedToEveryMember) {
-  EXPECT_EQ(std::ranges::count(catalogue(), false, &KnownModel::is_newer), 23);
-}
-
 KnownModel owners(const std::string& text, const std::string& name) {
   const auto all = read_catalogue(text);
   EXPECT_TRUE(all) << all.error().message;
@@ -62,7 +58,7 @@ KnownModel owners(const std::string& text, const std::string& name) {
 
 TEST(OwnersCatalogue, AModelNeedsOnlyItsRepositoryAndSize) {
   const KnownModel it = owners("[model.Mine]\nrepo = 'me/mine'\nmegabytes = 4_700", "mine");
-  EXPECT_TRUE(it.is_newer);
+  EXPECT_TRUE(it.is_owners);
   EXPECT_GT(it.quality, rank_of("qwen3.5-4b"));
   EXPECT_LT(it.quality, rank_of("qwen3.5-9b"));
   const auto memory = split::whole_bytes(estimate_shape(it), 4096);
@@ -74,7 +70,7 @@ TEST(OwnersCatalogue, ChangesOnlyTheKeysThatItNames) {
   EXPECT_EQ(it.repo, "mirror/qwen");
   EXPECT_EQ(it.quality, rank_of("qwen3-4b"));
   EXPECT_EQ(it.dimensions.cache_bytes, find_known("qwen3-4b")->dimensions.cache_bytes);
-  EXPECT_FALSE(it.is_newer);
+  EXPECT_FALSE(it.is_owners);
 }
 
 TEST(OwnersCatalogue, AFaultIsNamedWithItsLine) {

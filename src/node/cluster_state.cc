@@ -115,10 +115,6 @@ std::uint32_t percent(double share) {
   return static_cast<std::uint32_t>(std::lround(100 * std::clamp(share, 0.0, 1.0)));
 }
 
-std::string own_features(bool own_work_only) {
-  return own_work_only ? "load," + std::string(membership::kOwnWorkOnly) : "load";
-}
-
 NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
                     const std::string& features) {
   NodeMeta meta;
@@ -156,7 +152,7 @@ ClusterState::ClusterState(Instant now, const ClusterEntered& entered, std::uint
                            membership::Signatures& signatures)
     : entered_at_(now),
       name_(entered.name),
-      features_(own_features(own_work_only)),
+      features_(own_work_only ? membership::kOwnWorkOnly : ""),
       signatures_(signatures),
       own_(first_meta(entered, slots, features_)),
       wanted_(own_),
@@ -217,6 +213,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
   wanted_.features = features_ + (engine.on_gpu ? "," + std::string(membership::kOnGpu) : "");
   if (engine.can_think) { wanted_.features.append(",").append(membership::kCanThink); }
   if (engine.sees) { wanted_.features.append(",").append(membership::kSees); }
+  if (wanted_.features.starts_with(',')) { wanted_.features.erase(0, 1); }
   wanted_.prefill_tokens_per_s = rounded(report.prefill_tokens_per_s);
   wanted_.decode_tokens_per_s = rounded(report.decode_tokens_per_s);
   wanted_.own_percent = percent(report.own_share);

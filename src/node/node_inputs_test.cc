@@ -432,7 +432,7 @@ TEST_F(ClusterNodeTest, AMemberThatWorksOnlyForItselfIsNoPeer) {
   meet("cellar", 2);
   ASSERT_EQ(ask(3).size(), 1U);
   NodeMeta meta = test::meta_of(2);
-  meta.features = "load,own";
+  meta.features = "own";
   alive("cellar", 2, meta);
   EXPECT_EQ(orders<CancelCall>().size(), 1U);
   EXPECT_EQ(core_->peers().size(), 0U);

@@ -33,7 +33,7 @@ test('a Windows PC answers on its GPU for a Linux laptop', async (t) => {
   const pc = { name: 'pc', log: [] };
   for (const it of [child.stdout, child.stderr]) it.on('data', (text) => pc.log.push(text));
   await logged(pc, /the engine uses the GPU llvmpipe/, 300_000);
-  const peers = async () => (await run(['peers', '--url', laptop.url])).stdout;
+  const peers = async () => (await run(['peers', '--node', laptop.url])).stdout;
   await eventually(async () => (await peers()).includes('on GPU'), 'the laptop sees the GPU');
 
   const messages = [{ role: 'system', content: 'Help.' }];

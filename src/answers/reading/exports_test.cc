@@ -370,10 +370,9 @@ TEST(Exports, TheModelsSentenceSettlesTheLanguageOfAChat) {
 }
 
 TEST(Exports, EveryNoteOnATableHasAllItsValuesInEveryLanguage) {
-  // These have only signs, are no notes, or come only from earlier releases.
+  // These have only signs, or are no notes.
   constexpr std::string_view kExcused =
-      "table_bracket table_compared table_result table_listing table_computed table_not_computed "
-      "table_disagree table_nobody ";
+      "table_bracket table_compared table_result table_listing table_computed table_not_computed ";
   for (const Wording& it : kWordings) {
     if (!it.code.starts_with("table_") ||
         kExcused.find(std::string(it.code) + " ") != kExcused.npos ||

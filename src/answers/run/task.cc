@@ -124,10 +124,6 @@ void TaskState::end(GenerationResult&& result, bool is_formed, Instant now) {
   if (result.failure) { failure = result.failure->kind; }
   error = std::move(result.failure);
   if (result.end.model.empty()) { result.end.model = model; }
-  // Version 0.1.0 says that it dropped turns, but not how many.
-  if (result.end.prompt_cut && task.purpose == Purpose::Propose && task.depth == 1) {
-    result.end.truncated.add({.messages = 1});
-  }
   static_cast<prompt::GenerationEnd&>(*this) = std::move(result.end);
 }
 

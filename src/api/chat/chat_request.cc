@@ -88,10 +88,7 @@ Result<ChatRequest, ApiError> RequestBody::chat(bool takes_pictures) {
 
 namespace {
 
-/// Peers of earlier releases take only one text, so a peer gets each picture's place as a number.
-enum class Pictures : std::uint8_t { InPlace, First };
-
-void write_message_content(JsonWriter& out, const prompt::Message& message, Pictures order) {
+void write_message_content(JsonWriter& out, const prompt::Message& message) {
   if (message.pictures.empty()) {
     out.member("content", message.content);
     return;
@@ -107,9 +104,8 @@ void write_message_content(JsonWriter& out, const prompt::Message& message, Pict
   out.key("content").begin_array();
   for (std::size_t i = 0; i < message.pictures.size(); ++i) {
     const std::size_t place = i < message.picture_places.size() ? message.picture_places[i] : 0;
-    if (order == Pictures::InPlace) { write_text_until(place); }
+    write_text_until(place);
     out.begin_object().member("type", "image_url");
-    if (order == Pictures::First && place > 0) { out.member("at", std::uint64_t{place}); }
     out.key("image_url").begin_object().member("url", message.pictures[i]);
     out.end_object().end_object();
   }
@@ -117,12 +113,11 @@ void write_message_content(JsonWriter& out, const prompt::Message& message, Pict
   out.end_array();
 }
 
-void write_messages(JsonWriter& out, const prompt::Conversation& conversation,
-                    Pictures order = Pictures::InPlace) {
+void write_messages(JsonWriter& out, const prompt::Conversation& conversation) {
   out.key("messages").begin_array();
   for (const prompt::Message& message : conversation) {
     out.begin_object();
-    write_message_content(out.member("role", to_string(message.role)), message, order);
+    write_message_content(out.member("role", to_string(message.role)), message);
     out.raw_members(message.fields).end_object();
   }
   out.end_array();
@@ -154,7 +149,7 @@ void write_stream(JsonWriter& out) {
 std::string proposal_body(const wire::Propose& propose) {
   JsonWriter out;
   out.begin_object().member("model", "local");
-  write_messages(out, *propose.prompt.conversation, Pictures::First);
+  write_messages(out, *propose.prompt.conversation);
   write_stream(out);
   write_sampling(out, propose.sampling);
   if (propose.sampling.is_default_temperature) { out.member(kDefaultTemperatureField, true); }

@@ -66,13 +66,17 @@ constexpr std::string_view kNoMessages = "must be a list of at least one message
 /// answer would ignore anything else. In other messages a few words replace what is not text.
 enum class Content { TextOnly, Any };
 
-/// Reads a message of a peer's request, whose pictures come before its text.
+/// Reads a message of a peer's request, whose texts are lines of one text.
 void read_with_pictures(const Field& parts, prompt::Message& message) {
-  for (const Field& part : parts.items(prompt::kPicturesMax + 1)) {
-    message.content += part["text"].text().value_or("");
+  for (const Field& part : parts.items((2 * prompt::kPicturesMax) + 1)) {
     const Field url = part["image_url"]["url"];
-    if (!url.exists()) { continue; }
-    message.picture_places.push_back(part["at"].whole_number(0, UINT32_MAX).value_or(0));
+    if (!url.exists()) {
+      message.content.append(message.content.empty() ? "" : "\n");
+      message.content += part["text"].text().value_or("");
+      continue;
+    }
+    if (message.pictures.size() == prompt::kPicturesMax) { url.complain("is a picture too many"); }
+    message.picture_places.push_back(message.content.size());
     if (!message.pictures.emplace_back(url.text().value_or("")).starts_with("data:")) {
       url.complain("must be a data URL");
     }
@@ -161,7 +165,7 @@ std::optional<std::uint32_t> read_max_tokens(const Field& body) {
 }
 
 std::optional<double> read_top_p(const Field& field) {
-  // 0 leaves only the likeliest token. So does this value, which vLLM and older nodes accept too.
+  // 0 leaves only the likeliest token. So does this value, which vLLM accepts too.
   constexpr double kTopPMin = 1e-6;
   const std::optional<double> top_p = field.number(0, 1);
   return top_p == 0.0 ? kTopPMin : top_p;

@@ -12,7 +12,7 @@ namespace murmur::openai {
 inline constexpr std::string_view kOnlyText =
     "must be text: a picture needs a device whose model sees, such as qwen3.5-2b; to have its text "
     "recognised, send it as a file";
-/// Carries Sampling::is_default_temperature to a peer. Earlier releases ignore it.
+/// Carries Sampling::is_default_temperature to a peer.
 inline constexpr std::string_view kDefaultTemperatureField = "murmur_default_temperature";
 
 /// Returns the text that replaces a picture or a file for other models; `type` is the type of its

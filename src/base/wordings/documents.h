@@ -18,22 +18,16 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"no_reader_for_supervisor", "no member can read for the supervisor {node}, which must not get "
                                  "the documents; wait for this node's engine, or choose another "
                                  "plan"},
-    {"reader_failed_test", "{node} did not read: its model failed a short test of reading."},
-    {"reader_test_late", "{node} did not read: it did not finish a short test of reading."},
-    {"untested_reader", "{node} read, although no reader passed its test."},
     {"supervisor_read_itself", "There is no other member, so the supervisor read the passages "
                                "itself."},
     {"extracts_dropped", "The oldest extracts did not fit the supervisor's context."},
     {"reader_too_weak", "{node} did not read: its model is much weaker than that of {leader}."},
     {"leader_replaced", "{node} failed, so {successor} went on."},
-    {"leader_cannot_judge", "{node}'s model cannot tell whether a text has an answer."},
     {"messages_dropped", "The model did not get the oldest {count} messages, to leave room for "
                          "the documents."},
     {"not_in_files", "Not in the text that was read, so check: {items}."},
     {"answer_unsupported", "No sentence in the text matches this answer. Check it."},
     {"no_search_needed", "the request is about the chat, so nothing was searched"},
-    {"passages_doubted", "The model doubted that these passages hold the answer. Check the "
-                         "sources."},
     {"other_plans_read_more", "The plan best searches longer, and read-all reads every part."},
     {"list_too_long", "The answer is incomplete: more was found than the model's context holds. "
                       "Ask without a schema to get the whole list."},
@@ -268,8 +262,6 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
      "this calculation cannot use {column}, which has cells such as “{cell}”"},
     {"table_senseless", "the model's calculation makes no sense; ask in other words"},
     {"table_no_rows", "no row fits ({query})"},
-    {"table_disagree", "the models disagree on the calculation ({answers}); ask in other words"},
-    {"table_nobody", "no model has passed a short test of writing calculations; use a larger one"},
     {"number_not_computed", "The answer has a number that is not in the table and that nothing "
                             "has calculated. Do not trust it."},
 

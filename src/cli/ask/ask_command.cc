@@ -140,8 +140,6 @@ int ask_once(AskOptions ask, const FindNode& find_node) {
   if (const Result<void> saved = save_answer(*answer, ask.out_path); !saved) {
     return report(ask.command, saved.error().message, kFailed);
   }
-  const std::string continued = continued_line(*answer);
-  if (!continued.empty()) { errors.write("(" + continued + ")\n"); }
   if (const std::string vote = vote_line(*answer); !vote.empty() && errors.is_terminal()) {
     errors.write("(" + vote + ")\n");
   }

@@ -54,7 +54,7 @@ Result<std::string> meant_url(const std::string& node) {
 }  // namespace
 
 void add_node_flags(Options& options, NodeFlags& flags) {
-  options.add({"--node,--url", "URL",
+  options.add({"--node", "URL",
                "Address of the node, or the port or name of one on this device; default: the node "
                "that runs on this device"},
               text_into(flags.url));

@@ -22,7 +22,7 @@ struct NodeFlags {
 
 /// Returns the URL that --node means: a port alone is a node on this device.
 [[nodiscard]] std::string full_url(const std::string& node);
-/// Adds --node URL (also --url), --api-key-file and --ca-file.
+/// Adds --node URL, --api-key-file and --ca-file.
 void add_node_flags(Options& options, NodeFlags& flags);
 
 /// A node's address, and what is needed to access it.

@@ -86,7 +86,7 @@ inline constexpr std::string_view kRerankerHint =
          report.embedder.empty();
 }
 
-/// Returns the node's reasons to doubt an answer. An older node gives none. Their text is not safe
+/// Returns the node's reasons to doubt an answer. Their text is not safe
 /// to print.
 [[nodiscard]] std::vector<Sentence> remarks_on(const Answer& answer);
 

@@ -78,19 +78,6 @@ TEST(Report, ShowsTheAskedNodesOwnProposal) {
   EXPECT_EQ(alone_line(same), "");
 }
 
-TEST(Report, SaysWhoWroteTheRestOfAnAnswer) {
-  Answer answer = the_answer();
-  EXPECT_EQ(continued_line(answer), "");  // made of both proposals
-  answer.report->begun_by = "node-1";
-  answer.report->path = "strongest";
-  EXPECT_EQ(continued_line(answer), "node-1 failed while it wrote; node-3 wrote the rest");
-  answer.report->path = "synthesis";
-  answer.report->aggregations.emplace_back().node = "node-2";
-  EXPECT_EQ(continued_line(answer), "node-1 failed while it wrote; node-2 wrote the rest");
-  answer.report.reset();
-  EXPECT_EQ(continued_line(answer), "");
-}
-
 TEST(Report, AnAnswerWithoutATraceHasItsTimes) {
   Answer answer = the_answer();
   answer.report.reset();

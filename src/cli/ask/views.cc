@@ -258,33 +258,10 @@ std::string alone_line(const Answer& answer) {
   return {};
 }
 
-std::string continued_line(const Answer& answer) {
-  const auto& report = answer.report;
-  if (!report || report->begun_by.empty() || report->proposals.empty()) { return {}; }
-  constexpr SentenceCode<3> kTakenOver = "text_taken_over";
-  const bool has_remark = std::ranges::any_of(report->remarks, [&](const Sentence& remark) {
-    return remark.coded() != nullptr && remark.coded()->wording == kTakenOver.wording;
-  });
-  if (has_remark) { return {}; }
-  const bool is_synthesis = report->path == "synthesis" && !report->aggregations.empty();
-  const std::string& writer = (is_synthesis ? report->aggregations : report->proposals).back().node;
-  return one_line(report->begun_by + " failed while it wrote; " + writer + " wrote the rest");
-}
-
 std::string vote_line(const Answer& answer) {
   const auto& report = answer.report;
   if (!report || !report->vote || report->vote->sureness == "unsettled") { return {}; }
   return one_line(report->reason);
-}
-
-bool forgot_turns(const Answer& answer) {
-  if (!answer.report) { return false; }
-  // In later steps, a cut prompt means that proposals were cut.
-  const auto& own = answer.report->aggregations;
-  if (answer.report->path == "alone") { return !own.empty() && own.back().prompt_cut; }
-  return std::ranges::any_of(answer.report->proposals, [](const openai::GenerationReport& it) {
-    return it.layer == 1 && it.agrees && it.prompt_cut;
-  });
 }
 
 std::string summary_line(const Answer& answer) {

@@ -97,15 +97,8 @@ class QuietView : public AnswerView {
 /// Returns one line with the asked node's own proposal, if that is not the answer.
 [[nodiscard]] std::string alone_line(const Answer& answer);
 
-/// Returns one line if a node failed while it wrote the answer and another wrote the rest, whose
-/// model may know less; else nothing. A newer node says that in a remark instead.
-[[nodiscard]] std::string continued_line(const Answer& answer);
-
 /// Returns one line that says how many agree, if a vote has settled the answer; else nothing.
 [[nodiscard]] std::string vote_line(const Answer& answer);
-
-/// Returns whether a model that gave the answer had no room for the whole conversation.
-[[nodiscard]] bool forgot_turns(const Answer& answer);
 
 /// Returns one line: path, reason, latency, ttft, bytes between nodes.
 [[nodiscard]] std::string summary_line(const Answer& answer);

@@ -248,7 +248,6 @@ void ChatSession::ask_open_question() {
     return;
   }
   if (answer->reading && question.sources_apart) { show_reading(answer->reading->report); }
-  if (const std::string line = continued_line(*answer); !line.empty()) { note(line); }
   note_unread(*answer, conversation_.before_question().size() - question.before.size());
   if (const std::string line = vote_line(*answer); !line.empty()) { note(line); }
   note_remarks(*node, *answer);
@@ -261,10 +260,7 @@ void ChatSession::ask_open_question() {
 
 /// Says which turns the model has not read, whenever that changes.
 void ChatSession::note_unread(const Answer& answer, std::size_t turns_not_sent) {
-  // An older node says only that it dropped some.
-  const std::size_t dropped =
-      std::max<std::size_t>((answer.messages_not_read + 1) / 2, forgot_turns(answer) ? 1 : 0);
-  const std::size_t turns = turns_not_sent + dropped;
+  const std::size_t turns = turns_not_sent + ((answer.messages_not_read + 1) / 2);
   if (std::exchange(turns_not_read_, turns) == turns || turns == 0) { return; }
   note("the model's context is full, so it has not read the oldest " +
        (turns == 1 ? "turn" : counted(turns, "turn")) +

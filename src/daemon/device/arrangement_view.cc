@@ -134,7 +134,7 @@ constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
   member("lends_to", report.facts.lends_to);
   member("lent_layers", report.facts.lent_layers);
   member("own_models", report.facts.own_models, kFigureMembers);
-  member("newer_models", report.facts.newer_models);
+  member("catalogue", report.facts.catalogue);
   member("unwanted", report.facts.unwanted);
   member("flags", report.flags);
   member("leaves_choice", report.leaves_choice);
@@ -155,17 +155,6 @@ Object members_from_json(std::string_view json, const auto& members) {
   Object object;
   members(object, openai::MemberReader{reader.root()});
   return object;
-}
-
-bool is_newer_model(const std::string& file) {
-  const models::KnownModel* const known = models::find_known(file);
-  return known != nullptr && known->quality > 0 && known->is_newer;
-}
-
-/// Leaves out the files for which an earlier release would drop the whole order.
-Order as_sent(Order order) {
-  for (models::Part& part : order.plan.parts) { std::erase_if(part.files, is_newer_model); }
-  return order;
 }
 
 /// Returns the words for a role or a step.
@@ -190,26 +179,41 @@ ArrangementsView read_arrangements(std::string_view json) {
   return members_from_json<ArrangementsView>(json, kArrangementsMembers);
 }
 
-std::string to_json(const Order& order) { return members_to_json(as_sent(order), kOrderMembers); }
+std::string to_json(const Order& order) { return members_to_json(order, kOrderMembers); }
 
 std::string to_json(const arranging::Follower::Record& record) {
-  arranging::Follower::Record stored = record;
-  stored.order = as_sent(record.order);
-  return members_to_json(stored, kRecordMembers);
+  return members_to_json(record, [](auto& it, const auto& member) {
+    kRecordMembers(it, member);
+    member("has_all_files", true);
+  });
 }
 
 arranging::Follower::Record read_record(std::string_view json) {
   auto record = members_from_json<arranging::Follower::Record>(json, kRecordMembers);
-  models::Arrangement& plan = record.order.plan;
-  if (plan.parts.empty()) { return {}; }
+  const models::Arrangement& plan = record.order.plan;
+  if (plan.parts.empty() && !record.order.is_cancelled) { return {}; }
   // Figures could change in their last digit on the way, so they decide no tie.
   record.order.tie_break = members_to_json(Order{0, {plan.model, plan.parts}}, kOrderMembers);
-  for (models::Part& part : plan.parts) {
+  return record;
+}
+
+arranging::Follower::Record read_stored_record(std::string_view json) {
+  arranging::Follower::Record record = read_record(json);
+  if (openai::JsonReader(json, {.values = 100'000}).root()["has_all_files"].exists()) {
+    return record;
+  }
+  // Release 7efe4820 stored these files, and those of an owner's catalogue, only as a part's model.
+  constexpr std::array kLeftOut{"lfm3-1.7b",      "minicpm5-2b", "gemma-4-12b-it",
+                                "gemma-4-26b-it", "qwen3.8-27b", "qwen3.6-35b-a3b"};
+  for (models::Part& part : record.order.plan.parts) {
     for (const std::string& file : {part.model, part.guesser}) {
-      if (is_newer_model(file)) { part.files.push_back(file); }
+      const models::KnownModel* const known = models::find_known(file);
+      if (known != nullptr && (known->is_owners || std::ranges::contains(kLeftOut, file))) {
+        part.files.push_back(file);
+      }
     }
   }
-  return record;
+  return read_record(to_json(record));
 }
 
 boost::json::object report_answer(const HousemateReport& report) {

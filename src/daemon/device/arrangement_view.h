@@ -57,6 +57,8 @@ struct ArrangementsView {
 [[nodiscard]] std::string to_json(const arranging::Follower::Record& record);
 /// Reads either of the two. The result has no order if the text is invalid.
 [[nodiscard]] arranging::Follower::Record read_record(std::string_view json);
+/// Reads the file of any release.
+[[nodiscard]] arranging::Follower::Record read_stored_record(std::string_view json);
 [[nodiscard]] boost::json::object report_answer(const HousemateReport& report);
 [[nodiscard]] HousemateReport read_report(const boost::json::object& answer);
 

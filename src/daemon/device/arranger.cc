@@ -86,10 +86,15 @@ asio::awaitable<std::vector<models::FoundModel>> inspected_models(
   co_return all;
 }
 
+bool is_owners(const std::string& model) {
+  const models::KnownModel* const known = models::find_known(model);
+  return known != nullptr && known->is_owners;
+}
+
 Follower::Record stored_record(const std::string& path, bool leaves_choice) {
   if (!leaves_choice) { platform::remove_file(path); }
   const auto kept = read_file(path, 1U << 20U);
-  return kept ? read_record(*kept) : Follower::Record();
+  return kept ? read_stored_record(*kept) : Follower::Record();
 }
 
 }  // namespace
@@ -150,8 +155,7 @@ HousemateReport Arranger::report() {
                                                   static_cast<double>(model.file_bytes));
     it.device.bytes = std::max(it.device.bytes, 2 * model.file_bytes);
     if (shown > 0) { it.device.speeds = speeds_like(it.device.speeds, shown); }
-  } else if (figures_ && (std::ranges::count(it.stored, it.model) == 0 ||
-                          std::ranges::count(it.newer_models, it.model) > 0)) {
+  } else if (figures_ && (std::ranges::count(it.stored, it.model) == 0 || is_owners(it.model))) {
     it.own_models = {*figures_};
   }
   std::erase_if(it.stored, [&](const std::string& name) {  // members cannot copy these
@@ -249,7 +253,7 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
   });
   for (models::Housemate& it : members) {
     it.unwanted.insert(it.unwanted.end(), bound.begin(), bound.end());
-    if (purpose == Purpose::Copy) { it.newer_models = held; }
+    if (purpose == Purpose::Copy) { it.catalogue.append_range(held); }
   }
   if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {
     held.push_back(wanted);
@@ -378,11 +382,8 @@ asio::awaitable<void> Arranger::answer(http::ArrangeRequest request, http::OnArr
 Result<void> Arranger::take(const http::ArrangeRequest& request, Purpose purpose) {
   const Order& order = follower_.order();
   if (request.cancels) {
-    // An earlier release needs a part in an order, and stops if it has none of its own.
-    const std::string model = report().facts.model;
-    const models::Part own{.device = host_.config.name, .model = model};
     must_choose_ = false;
-    hear(to_json(Order{order.number + 1, {model, {own}}, false, true, order.languages}));
+    hear(to_json(Order{order.number + 1, {}, false, true, order.languages}));
     return {};
   }
   const models::KnownModel* const known = models::find_known(request.model);

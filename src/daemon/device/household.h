@@ -15,8 +15,8 @@
 
 namespace murmur::daemon {
 
-/// Returns a member as gossip describes it, which is all that an earlier release tells. It keeps
-/// its model. `own` stands in for the speeds that it does not announce.
+/// Returns a member as gossip describes it, until it has reported. It keeps its model. `own` stands
+/// in for the speeds that it does not announce.
 [[nodiscard]] models::Housemate housemate_of(const LivingMember& member, const split::Speeds& own);
 
 /// What the members report for arranging. A request carries this node's order and an answer the

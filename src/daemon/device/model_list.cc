@@ -67,7 +67,7 @@ models::Housemate housemate_with(const models::Store& store, split::Device devic
   for (const models::UnfinishedModel& part : store.unfinished()) { it.disk_bytes += part.bytes; }
   it.disk_bytes -= std::min(it.disk_bytes, models::kDiskReserveBytes);
   for (const models::KnownModel& known : models::catalogue()) {
-    if (known.is_newer) { it.newer_models.push_back(known.name); }
+    it.catalogue.push_back(known.name);
   }
   for (const models::StoredModel& file : store.models()) {
     for (const models::KnownModel& known : models::catalogue()) {

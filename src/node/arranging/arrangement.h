@@ -64,7 +64,6 @@ struct Order {
   /// Decides between orders that were given at once. All releases must derive the same text.
   std::string tie_break = {};
 
-  /// An earlier release passes an order on without its languages, so the whole copy replaces that.
   [[nodiscard]] bool is_newer_than(const Order& other) const {
     return std::tie(number, tie_break, languages) >
            std::tie(other.number, other.tie_break, other.languages);

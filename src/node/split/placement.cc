@@ -47,7 +47,7 @@ std::uint64_t lender_bytes(const ModelShape& model, std::uint64_t tokens, std::s
 
 namespace {
 
-/// `phase` is 0 or kPrefill. Earlier releases measure no prefill.
+/// `phase` is 0 or kPrefill. A GPU measures no prefill.
 double speed_of(WeightType type, WeightType phase, const Speeds& speeds) {
   constexpr double kUsualPrefillGain = 3.5;
   if (speeds.contains(phase + type)) { return speeds.at(phase + type); }
@@ -102,7 +102,7 @@ Pace pace_of(const ModelShape& model, const ModelPart& layer, const Speeds& spee
   const Pace rest =
       Pace{kLayerOverheadBytes, kPrefillBytesForWidth * static_cast<double>(model.width)} +
       (kForStateByte * static_cast<double>(layer.state_bytes));
-  // GPUs and earlier releases do not measure it. A multiplication then counts like a byte.
+  // GPUs do not measure it. A multiplication then counts like a byte.
   const double attention =
       speeds.contains(kAttention) ? speeds.at(kAttention) : speed_of(kUsualType, kPrefill, speeds);
   return {seconds_for(layer, speeds) + (rest.decode / speed_of(kUsualType, 0, speeds)),

@@ -104,7 +104,7 @@ test('whose disk becomes full goes on, and keeps all when there is room', { skip
   await eventually(isDoubted, 'b doubts that a is there', slow);
   a.signal('SIGCONT'); // it refutes the suspicion with an incarnation that it cannot save
   await seeEachOther(nodes);
-  const { code, stdout } = await run(['keys', 'rotate', '--url', b.url]);
+  const { code, stdout } = await run(['keys', 'rotate', '--node', b.url]);
   assert.notEqual(code, 0, stdout);
   assert.match(stdout, /3 of 4 members\n +a: cannot write/);
   await assertAllPropose(nodes);
@@ -119,7 +119,7 @@ test('whose disk becomes full goes on, and keeps all when there is room', { skip
   };
   await eventually(allSaved, 'a saves whom it knows', slow);
   await eventually(() => told('can be written to again') === 1, 'a says so', slow);
-  const rotation = await run(['keys', 'rotate', '--url', b.url]);
+  const rotation = await run(['keys', 'rotate', '--node', b.url]);
   assert.equal(rotation.code, 0, rotation.stdout + rotation.stderr);
   await assertAllPropose(nodes);
 });

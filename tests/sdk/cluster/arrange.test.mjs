@@ -28,7 +28,7 @@ async function hubWith(t, catalogue) {
 }
 
 const health = async (node) => (await fetch(`${node.url}/health`)).json();
-const arrange = (node, ...words) => run(['arrange', '--url', node.url, ...words]);
+const arrange = (node, ...words) => run(['arrange', '--node', node.url, ...words]);
 
 async function runs(node, model) {
   const isIt = (it) => it.status === 'ok' && it.model.startsWith(model);

@@ -117,7 +117,7 @@ test('who stops says goodbye, and comes back by what it remembers', async (t) =>
   await seesUp(again, ['a']);
   await seesUp(nodes.a, ['b']);
   assert.ok(!/murmur-[0-9a-z]{20}/.test(again.log.join('')), 'a log gets no token');
-  const token = await run(['keys', 'token', '--url', again.url]);
+  const token = await run(['keys', 'token', '--node', again.url]);
   const keyIn = (text) => text.slice(14, 50); // after the version and the number of seeds
   assert.equal(keyIn(token.stdout), keyIn(nodes.a.token), 'it is the same cluster');
 });
@@ -181,7 +181,7 @@ test('another node of the same name is told so, and harms nobody', async (t) => 
 
 test('a key is changed while the nodes go on talking', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b'), c: open('c') });
-  const { code, stdout, stderr } = await run(['keys', 'rotate', '--url', nodes.b.url]);
+  const { code, stdout, stderr } = await run(['keys', 'rotate', '--node', nodes.b.url]);
   assert.equal(code, 0, stderr);
   assert.match(stdout, /3 of 3/);
   for (const node of Object.values(nodes)) {
@@ -199,7 +199,7 @@ test('a key is changed while the nodes go on talking', async (t) => {
 test('a node keeps the address of a member that leaves right after a change of keys', async (t) => {
   const { a, b } = await house(t, { a: open('a'), b: open('b') });
   const { address } = await member(a, 'b');
-  assert.equal((await run(['keys', 'rotate', '--url', a.url])).code, 0);
+  assert.equal((await run(['keys', 'rotate', '--node', a.url])).code, 0);
   assert.equal(await b.stop(), 0);
   await seesLeave(a, 'b');
   assert.equal(await a.stop(), 0);
@@ -208,7 +208,7 @@ test('a node keeps the address of a member that leaves right after a change of k
 
 test('a change of keys that was stopped is finished by the next, and leaves one key', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b') });
-  const rotate = () => run(['keys', 'rotate', '--url', nodes.a.url]);
+  const rotate = () => run(['keys', 'rotate', '--node', nodes.a.url]);
   const inTheWay = join(nodes.b.data, 'keyring.json.new');
   mkdirSync(join(inTheWay, 'full'), { recursive: true });
   const first = await rotate();
@@ -217,7 +217,7 @@ test('a change of keys that was stopped is finished by the next, and leaves one 
   rmSync(inTheWay, { recursive: true });
   const second = await rotate();
   assert.equal(second.code, 0, second.stderr);
-  const listed = async ({ url }) => (await run(['keys', 'list', '--url', url])).stdout;
+  const listed = async ({ url }) => (await run(['keys', 'list', '--node', url])).stdout;
   assert.match(await listed(nodes.b), /^\* \w+\n$/);
   assert.equal(await listed(nodes.b), await listed(nodes.a));
 });
@@ -226,17 +226,17 @@ test('who was off while the key was changed comes back with a new token', async 
   const nodes = await house(t, { a: open('a'), b: open('b') });
   assert.equal(await nodes.b.stop(), 0);
   await seesLeave(nodes.a, 'b');
-  const rotated = await run(['keys', 'rotate', '--url', nodes.a.url]);
+  const rotated = await run(['keys', 'rotate', '--node', nodes.a.url]);
   assert.equal(rotated.code, 0, rotated.stderr);
   assert.match(rotated.stdout, /need a new join token to come back: b\n/);
   const lost = await gossipNode(t, 'b', ['up'], ['--script', nodes.b.script], nodes.b.data);
   const told = () => /was removed or missed a change of the key/.test(lost.log.join(''));
   await eventually(told, 'b says why it is alone');
-  const dead = await run(['keys', 'token', '--url', lost.url, '--data', lost.data]);
+  const dead = await run(['keys', 'token', '--node', lost.url, '--data', lost.data]);
   assert.deepEqual([dead.code, dead.stdout], [1, '']);
   assert.match(dead.stderr, /its token would be useless/);
   assert.equal(await lost.stop(), 0);
-  const token = await run(['keys', 'token', '--url', nodes.a.url, '--data', nodes.a.data]);
+  const token = await run(['keys', 'token', '--node', nodes.a.url, '--data', nodes.a.data]);
   const verb = ['join', token.stdout.trim()];
   const again = await gossipNode(t, 'b', verb, ['--script', nodes.b.script], nodes.b.data);
   await seesUp(again, ['a']);
@@ -264,7 +264,7 @@ test('the warning about another key ends when a member with the same key comes',
 test('who leaves forgets the key and stops', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b') });
   const ended = new Promise((resolve) => nodes.b.child.once('exit', resolve));
-  const { code, stderr } = await run(['leave', '--url', nodes.b.url]);
+  const { code, stderr } = await run(['leave', '--node', nodes.b.url]);
   assert.equal(code, 0, stderr);
   assert.equal(await ended, 0);
   await seesLeave(nodes.a, 'b');
@@ -276,9 +276,9 @@ test('who leaves writes to its end what is under way, and leaves once', async (t
   const nodes = await house(t, { a: open('a'), b: slow });
   const answer = nodes.b.client.chat.completions.create({ ...ask('Why?'), model: 'model-b' });
   await eventually(async () => (await nodes.b.health()).queue.running === 1, 'b works');
-  const first = run(['leave', '--url', nodes.b.url]);
+  const first = run(['leave', '--node', nodes.b.url]);
   await eventually(async () => (await nodes.b.health()).status === 'draining', 'b leaves');
-  const second = await run(['leave', '--url', nodes.b.url]);
+  const second = await run(['leave', '--node', nodes.b.url]);
   assert.equal(second.code, 1, second.stderr);
   assert.match(second.stderr, /is already leaving/);
   assert.equal((await member(nodes.a, 'b')).state, 'alive', 'it says goodbye after its work');
@@ -289,11 +289,11 @@ test('who leaves writes to its end what is under way, and leaves once', async (t
 
 test('murmur peers shows them', async (t) => {
   const nodes = await house(t, { a: open('a'), b: open('b') });
-  const table = await run(['peers', '--url', nodes.a.url]);
+  const table = await run(['peers', '--node', nodes.a.url]);
   assert.equal(table.code, 0, table.stderr);
   assert.match(table.stdout, /model-a/);
   assert.match(table.stdout, /model-b/);
-  const json = JSON.parse((await run(['peers', '--json', '--url', nodes.a.url])).stdout);
+  const json = JSON.parse((await run(['peers', '--json', '--node', nodes.a.url])).stdout);
   assert.equal(json.members.length, 2);
 });
 
@@ -349,7 +349,7 @@ test('a start that fails leaves no cluster behind', async (t) => {
 
 test('serve without gossip answers the cluster commands clearly', async (t) => {
   const alone = await startNode(t, 'a', ['--script', script(t, 'model-a', open('a'))]);
-  const { code, stderr } = await run(['keys', 'rotate', '--url', alone.url]);
+  const { code, stderr } = await run(['keys', 'rotate', '--node', alone.url]);
   assert.notEqual(code, 0);
   assert.match(stderr, /is not in a cluster/);
 });

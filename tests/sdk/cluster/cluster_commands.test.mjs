@@ -41,7 +41,7 @@ test('a node with named peers says that it is not in a cluster', async (t) => {
   const peers = await run(['peers', '--node', node.url]);
   assert.equal(peers.code, 0, peers.stderr);
   assert.match(peers.stdout, /^attic is not in a cluster/);
-  const json = JSON.parse((await run(['peers', '--json', '--url', node.url])).stdout);
+  const json = JSON.parse((await run(['peers', '--json', '--node', node.url])).stdout);
   assert.deepEqual([json.self, json.gossips, json.members], ['attic', false, []]);
   for (const args of [['keys', 'list'], ['keys', 'rotate'], ['leave']]) {
     const { code, stderr } = await run([...args, '--node', node.url]);

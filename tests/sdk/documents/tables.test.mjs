@@ -154,7 +154,7 @@ test('sources and notes are in the language of the question, but not in a pipe',
   const file = join(scratch(t), 'a.csv');
   writeFileSync(file, 'Type,Amount\nCargo,120\nCargo,33\nAbono,45\n');
   const question = '¿Cuál es la suma total de los importes?';
-  const words = ['ask', '--url', node.url, '--file', file, question];
+  const words = ['ask', '--node', node.url, '--file', file, question];
   assert.match((await run(words)).stderr, /Sources:.*Read 1 of 1 part.*Note: By Type: Cargo/s);
   const spanish = /Cálculo:.*Fuentes:.*a\.csv, línea 2.*Leída 1.*Por Type: Cargo = 153/is;
   const terminal = onTerminal(t, words);

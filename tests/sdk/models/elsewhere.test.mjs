@@ -181,7 +181,7 @@ test("an owner's catalogue adds a model, which no other device downloads", async
   fs.rmSync(file);
   const laptop = await gossipNode(t, 'laptop', ['join', desk.token], ['--model', 'auto']);
   await logged(laptop, /arranging: mine.*laptop \(no model\)/s, 120_000);
-  assert.equal((await run(['arrange', '--url', desk.url, 'mine'])).code, 0);
+  assert.equal((await run(['arrange', '--node', desk.url, 'mine'])).code, 0);
   assert.equal((await (await fetch(`${laptop.url}/health`)).json()).status, 'no_model');
   assert.equal(hub.loads.length, 1);
 });

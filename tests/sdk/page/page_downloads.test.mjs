@@ -58,7 +58,7 @@ test('a hub that refuses is named, also after a restart, and asked again', { ski
   const data = await memberWith(t, 'none');
   hub.hubFaults = forbidden();
   const first = await opened(t, data);
-  assert.match((await run(['arrange', '--url', first.url])).stdout, /hub gives no model: .*403/);
+  assert.match((await run(['arrange', '--node', first.url])).stdout, /hub gives no model: .*403/);
   await first.stop();
 
   const node = await opened(t, data);
