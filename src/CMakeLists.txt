@@ -1,6 +1,7 @@
 # The libraries, module by module. Each uses only those above it; tests/layering_test.py checks that.
 add_subdirectory(base)
 add_subdirectory(base/version)
+add_subdirectory(lab/intervals)
 add_subdirectory(cluster/gossip)
 add_subdirectory(cluster/membership)
 add_subdirectory(answers/prompt)

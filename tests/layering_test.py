@@ -21,7 +21,8 @@ from pathlib import Path
 
 # These may not use I/O, clocks, threads, randomness or JSON, nor depend on a module that does.
 PURE = {"base", "wire", "gossip", "prompt", "language", "queueing", "answers", "membership",
-        "node", "batch", "split", "states", "arranging", "sim", "kind", "votes", "table"}
+        "node", "batch", "split", "states", "arranging", "sim", "kind", "votes", "table",
+        "intervals"}
 # In each list, a folder includes only those before it.
 ANSWERS = [f"answers/{name}" for name in "prompt language kind votes sums trace trust exam run "
            "helpers reading/table/read reading/table/run reading/table/review reading/table/word "

@@ -80,7 +80,8 @@ std::string guess_encoding(std::string_view bytes) {
   const Encoding guess = CompactEncDet::DetectEncoding(
       sample.data(), static_cast<int>(sample.size()), nullptr, nullptr, nullptr, UNKNOWN_ENCODING,
       UNKNOWN_LANGUAGE, CompactEncDet::QUERY_CORPUS, true, &examined, &is_reliable);
-  return guess == UTF8 ? "" : encoding_named(MimeEncodingName(guess));
+  const std::string name = encoding_named(MimeEncodingName(guess));
+  return name.starts_with("utf") ? "" : name;
 }
 
 }  // namespace murmur

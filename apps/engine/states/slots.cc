@@ -60,7 +60,7 @@ void Slots::change(hooks::Slot slot, Summary request, StatePtr fetched) {
     clear(slot);
   }
   contents_[slot.sequence] = {std::move(request), true};
-  seen_at_.reset();
+  has_changed_ = true;
 }
 
 bool Slots::may_serve(int slot, const Label& request) {
@@ -157,13 +157,14 @@ void Slots::note_pace(const std::vector<hooks::Slot>& slots) {
   std::size_t tokens = 0;
   for (const hooks::Slot& it : slots) { tokens += it.prompt->tokens.size(); }
   const auto now = SteadyClock::now();
-  if (seen_at_ && tokens >= tokens_seen_ + kPromptStepMin) {
+  if (seen_at_ && !has_changed_ && tokens >= tokens_seen_ + kPromptStepMin) {
     const double token_s = to_seconds(now - *seen_at_) / static_cast<double>(tokens - tokens_seen_);
     store_.with_catalogue(
         [&](Catalogue& it) { it.speeds.token_s = (it.speeds.token_s + token_s) / 2; });
   }
   tokens_seen_ = tokens;
-  seen_at_ = now;
+  // The next step cuts a changed slot back, so its count of tokens would mislead.
+  seen_at_ = std::exchange(has_changed_, false) ? std::nullopt : std::optional(now);
 }
 
 double Slots::token_s() {

@@ -94,6 +94,7 @@ class Slots {
   std::map<int, Content> contents_;
   std::vector<Errand> errands_;
   std::map<std::string, engine::Erasure> erasures_;  // that it has followed
+  bool has_changed_ = false;                         // since the last step
   std::size_t tokens_seen_ = 0;
   std::optional<std::chrono::steady_clock::time_point> seen_at_;
 };

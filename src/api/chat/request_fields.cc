@@ -300,7 +300,8 @@ prompt::ConversationPtr read_conversation(const Field& messages, bool takes_pict
   for (std::size_t i = 0; i < items.size(); ++i) {
     const Content allowed = i == newest ? Content::TextOnly : Content::Any;
     const Field content = items[i]["content"];
-    if (takes_pictures && content.is_list() && content.first().child("image_url").exists()) {
+    const auto is_picture = [](const Field& it) { return it.child("image_url").exists(); };
+    if (takes_pictures && std::ranges::any_of(content.entries(), is_picture)) {
       read_with_pictures(content, conversation[i]);
     } else {
       conversation[i].content = read_content(items[i], conversation[i].role, allowed);

@@ -101,6 +101,12 @@ std::size_t lines_with_text(std::string_view text) {
   return count;
 }
 
+/// Unless `is_whole`, the bytes may end within a character.
+std::string encoding_of_lines(std::string_view bytes, bool is_whole) {
+  if (wide_encoding_of(bytes) || bytes.starts_with("\xEF\xBB\xBF")) { return {}; }
+  return guess_encoding(is_whole ? bytes : bytes.substr(0, bytes.find_last_of("\r\n")));
+}
+
 /// Returns whether a text is a JSON list, or an object over several lines.
 bool is_one_json_value(std::string_view text) {
   text = trimmed(text);
@@ -110,11 +116,7 @@ bool is_one_json_value(std::string_view text) {
 }  // namespace
 
 std::string encoding_by_start(std::string_view bytes) {
-  if (wide_encoding_of(bytes) || bytes.starts_with("\xEF\xBB\xBF")) { return {}; }
-  // The bytes may end within a character.
-  const std::string_view start = bytes.substr(0, kStartBytes);
-  const bool is_cut = start.size() == kStartBytes;
-  return guess_encoding(start.substr(0, is_cut ? start.find_last_of("\r\n") : start.size()));
+  return encoding_of_lines(bytes.substr(0, kStartBytes), bytes.size() < kStartBytes);
 }
 
 Result<Preview> preview_of(std::string_view bytes, const std::string& encoding, bool is_whole) {
@@ -123,7 +125,9 @@ Result<Preview> preview_of(std::string_view bytes, const std::string& encoding, 
   if (!wide_encoding_of(bytes) && bytes.substr(0, bytes.find('\n')).contains('\0')) {
     return Error{say("sheet_not_text")};
   }
-  Preview it{.guess = encoding_by_start(bytes)};
+  Preview it{.guess = encoding_of_lines(bytes, is_whole)};
+  // The user chooses among encodings that the node can read.
+  if (!it.guess.empty() && !is_known_encoding(it.guess)) { it.guess = kWesternEncoding; }
   TextDecoder decoder(kRecordBytesMax);
   decoder.assume(encoding.empty() ? it.guess : encoding);
   decoder.add(bytes);
@@ -134,7 +138,8 @@ Result<Preview> preview_of(std::string_view bytes, const std::string& encoding, 
   const std::optional<TableHead> head = find_table_head(it.text);
   if (!head) { return it; }
   it.table.push_back(head->row.cells);
-  CsvReader rows(std::string_view(it.text).substr(head->end), head->separator);
+  CsvReader rows(std::string_view(it.text).substr(head->end),
+                 head->row.cells.size() == 1 ? '\n' : head->separator);
   while (!rows.at_end() && it.table.size() < kRowsMax) {
     if (CsvRow row = rows.next_row(); used_cells(row) > 0) {
       it.table.push_back(std::move(row.cells));

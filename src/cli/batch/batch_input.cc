@@ -334,7 +334,8 @@ Result<void> choose_encoding(BatchInput& input, std::string_view start) {
   const std::string guess = guess_encoding(sample);
   if (guess.empty() || !is_known_encoding(guess)) { return read; }
   // A stored batch is found by its task, which names no encoding that the node takes by itself.
-  if (guess != kWesternEncoding || guess != sheet::encoding_by_start(start)) {
+  const std::string nodes = sheet::encoding_by_start(start);
+  if (guess != kWesternEncoding || (!nodes.empty() && nodes != guess)) {
     input.task->encoding = guess;
   }
   input.remarks.push_back("its encoding is a guess (" + guess +

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "base/interval.h"
 #include "lab/eval/summary.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "base/interval.h"
 #include "lab/eval/baselines.h"
 #include "lab/eval/summary.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 

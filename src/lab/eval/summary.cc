@@ -3,9 +3,9 @@
 #include <set>
 #include <utility>
 
-#include "base/interval.h"
 #include "lab/eval/journal_recording.h"
 #include "lab/eval/rater.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 namespace {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "base/interval.h"
 #include "lab/eval/dataset.h"
 #include "lab/eval/journal.h"
 #include "lab/eval/setting.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 

@@ -1,2 +1,2 @@
-murmur_module(sim DEPENDS base prompt wire gossip membership queueing answers batch node
+murmur_module(sim DEPENDS base intervals prompt wire gossip membership queueing answers batch node
   TEST_LABELS sim)

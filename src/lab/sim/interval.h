@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "base/interval.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::sim {
 

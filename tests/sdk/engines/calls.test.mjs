@@ -44,7 +44,7 @@ for (const family of ['granite', 'qwen35']) {
     const { prompt_tokens: read } = (await chat(long)).usage;
     for (const [text, words] of [...expected, ...expected]) {
       const asked = { messages: question(text), words: words.map((it) => it.token) };
-      const { odds } = await post('/props', asked);
+      const { odds } = await post('/murmur/odds', asked);
       assert.equal(odds.length, 2);
       for (const [i, it] of words.entries()) {
         assert.ok(Math.abs(Math.log(odds[i]) - it.logprob) < 0.02, `${text} ${it.token}`);

@@ -69,19 +69,25 @@ export const kind = computed(
 
 /** Replaces what the page knows itself: a pasted table, or a file in a chosen encoding. */
 const reread = signal<Start | undefined>(undefined);
-/** Settles once the preview shows the present texts. */
-export let previewing: Promise<unknown> = Promise.resolve();
+const toReread = computed(() => {
+  if (pasted.value !== undefined && kind.value === 'csv') return { file: new Blob([pasted.value]) };
+  const encoding = chosenEncoding.value;
+  return encoding && chosen.value ? { file: chosen.value.file, encoding } : undefined;
+});
+
+/** Makes the preview show the present texts. Rejects if the node does not read them. */
+export async function updatePreview() {
+  const wanted = toReread.value;
+  const start = wanted && (await previewBatch(wanted.file, legacyEncoding.value));
+  if (wanted === toReread.value) reread.value = start;
+}
+
+const typingPauseMs = 150;
 effect(() => {
-  const isPastedTable = pasted.value !== undefined && kind.value === 'csv';
-  const file = isPastedTable ? new Blob([pasted.value]) : chosenEncoding.value && chosen.value?.file;
-  if (!isPastedTable) reread.value = undefined;
-  if (!file) return undefined;
-  let isCurrent = true;
-  previewing = previewBatch(file, legacyEncoding.value).then(
-    (start) => isCurrent && (reread.value = start),
-    () => undefined, // starting the batch says what is wrong
-  );
-  return () => void (isCurrent = false);
+  if (!toReread.value || chosen.value) reread.value = undefined;
+  const tell = () => (trouble.value = () => words.value.noPreview);
+  const timer = setTimeout(() => void updatePreview().catch(tell), typingPauseMs);
+  return () => clearTimeout(timer);
 });
 
 export const preview = computed(() => {
@@ -100,8 +106,12 @@ export const column = computed(() => {
 export const fileToSend = () =>
   chosen.value?.file ?? new File([draft.value.pasted ?? ''], words.value.pastedName);
 
+/** Rises whenever the texts are replaced, so that a slow look at a file cannot undo that. */
+let version = 0;
+
 /** Forgets the texts. Their kind and encoding stay only among reused settings. */
 function dropTexts() {
+  ++version;
   chosen.value = trouble.value = undefined;
   if (!isOpen.value) chosenKind.value = chosenEncoding.value = undefined;
   edit({ pasted: undefined });
@@ -128,14 +138,17 @@ async function examined(file: File): Promise<Start | (() => string)> {
     return isEmpty ? () => words.value.emptyFile(file.name) : start;
   } catch (error) {
     if (!(error instanceof NodeError)) return () => words.value.notAFile(file.name);
-    return () => (error.status === 400 ? words.value.notPlainText(file.name) : words.value.noPreview);
+    if (error.status === 400) return () => words.value.notPlainText(file.name);
+    return () => words.value.noPreview;
   }
 }
 
 /** Takes a file in place of the present texts, which stay if it is of no use. */
 export async function choose(files: File[]) {
   const [file] = files;
+  const own = ++version;
   const found = file && files.length === 1 ? await examined(file) : () => words.value.oneFile;
+  if (own !== version) return;
   if (typeof found === 'function') {
     trouble.value = found;
   } else {

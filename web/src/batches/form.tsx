@@ -18,8 +18,8 @@ import {
   kind,
   legacyEncoding,
   preview,
-  previewing,
   trouble,
+  updatePreview,
 } from './draft.ts';
 import { Choice, idOf, TextField } from './field.tsx';
 import { faultOf, type Field, labelsIn, strayName, taskOf } from './order.ts';
@@ -64,7 +64,7 @@ async function start() {
       .arrayBuffer()
       .then(Boolean, () => false);
     if (!isReadable) return void (trouble.value = () => words.value.fileChanged(file.name));
-    await previewing;
+    await updatePreview();
     add(await startBatch(file, order(), { signal: abort.signal, onProgress }));
     if (texts() === sentTexts) clearTexts();
   } catch (error) {

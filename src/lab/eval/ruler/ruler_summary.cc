@@ -1,6 +1,6 @@
 #include "lab/eval/ruler/ruler_summary.h"
 
-#include "base/interval.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 namespace {

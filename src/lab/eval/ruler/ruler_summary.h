@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "base/interval.h"
 #include "lab/eval/plot.h"
 #include "lab/eval/ruler/ruler_journal.h"
 #include "lab/eval/ruler/tasks.h"
+#include "lab/intervals/interval.h"
 
 namespace murmur::eval {
 

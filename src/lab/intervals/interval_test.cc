@@ -1,4 +1,4 @@
-#include "base/interval.h"
+#include "lab/intervals/interval.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "base/interval.h"
+#include "lab/intervals/interval.h"
 
 #include <algorithm>
 #include <boost/math/distributions/students_t.hpp>

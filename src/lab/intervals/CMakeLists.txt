@@ -1,0 +1,1 @@
+murmur_module(intervals DEPENDS base)
