@@ -47,7 +47,7 @@ IMPURE_CODE = [
 LIBRARY_HEADER = re.compile(
     r"(unicode|openssl|curl|spdlog|libxml|compact_enc_det|cld2|toml\+\+|gtest)/"
     r"|stb/stb_image\.h|md4c\.h|immintrin\.h|src/unicode\.h"
-    r"|(common|mtmd|ops|repack|vec|json-schema-to-grammar|reasoning-budget)\.h"
+    r"|(common|mtmd|ggml-cpu/\w+|json-schema-to-grammar|reasoning-budget)\.h"
     r"|(zlib|zstd|zip|gumbo|sqlite3|utf8proc|murmur_\w+|json|((src/)?llama|chat|ggml|server)[\w-]*)"
     r"\.h$"
 )

@@ -78,7 +78,8 @@ if(MURMUR_BUNDLED_ENGINE)
   # Here, because an emulator runs it in a build without tests.
   add_executable(attention_test attention_test.cc)
   target_link_libraries(attention_test PRIVATE murmur_flags ggml)
-  target_include_directories(attention_test SYSTEM PRIVATE ${murmur_llama_cpp}/ggml/include)
+  target_include_directories(attention_test SYSTEM PRIVATE ${murmur_llama_cpp}/ggml/include
+    ${murmur_llama_cpp}/ggml/src ${murmur_patches})  # the linter reads the kernels with these
   if(NOT MURMUR_TESTS)
     set_target_properties(attention_test PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()

@@ -2,10 +2,10 @@
 // for each instruction set. It is C++17.
 #pragma once
 
-#include <common.h>
-#include <ops.h>
-#include <repack.h>
-#include <vec.h>
+#include <ggml-cpu/common.h>
+#include <ggml-cpu/ops.h>
+#include <ggml-cpu/repack.h>
+#include <ggml-cpu/vec.h>
 // These need ggml's headers above.
 #include <murmur_attention.h>
 #include <murmur_few_tokens.h>
@@ -57,6 +57,7 @@ inline bool find_work_size([[maybe_unused]] int threads, [[maybe_unused]] const 
 }  // namespace murmur::products
 
 /// Returns how many of the following nodes it has computed together with a gated delta rule.
+// NOLINTNEXTLINE(misc-definitions-in-headers): ggml-cpu.c calls it, and one file includes it
 extern "C" int murmur_fuse_delta_net([[maybe_unused]] const ggml_compute_params* thread,
                                      [[maybe_unused]] const ggml_cgraph* graph,
                                      [[maybe_unused]] int node) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/time.h"
 #include "engine/state_folder.h"
 #include "node/states/catalogue.h"
 #include "state_file.h"
