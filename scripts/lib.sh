@@ -521,6 +521,7 @@ release_options() {  # release_options PURPOSE
 # prepare PURPOSE: packages, llama.cpp's source and a configured build/release.
 prepare() {
   install_packages "$1"
+  fetch_encoding_detector
   fetch_llama_cpp
   if has_gpu && ! make_shaders; then
     say "This build will use the processor only. Mend that and run it again, or take an archive."

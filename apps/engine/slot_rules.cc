@@ -105,7 +105,7 @@ hooks::ReadingPlan CheckpointRules::plan_reading(hooks::Slot slot, const hooks::
     ++end;
   }
   // Helpers take short steps, and most of those need none.
-  const bool is_place = helped_end == 0 || std::ranges::contains(step.checkpoints, position);
+  const bool is_place = helped_end == 0 || std::ranges::count(step.checkpoints, position) > 0;
   const bool makes_one = position > 0 && !batch.follows_picture && is_place && is_due(slot, end);
   if (makes_one) { make_room(slot); }
   return {end, makes_one};

@@ -114,7 +114,7 @@ TEST(Checkpoints, WithoutSpareMemoryOnlyTheUsualNumberStays) {
   slot.begin(9000, 0, 4000);
   slot.read();
   EXPECT_EQ(slot.checkpoints().size(), 4U);
-  EXPECT_TRUE(std::ranges::contains(slot.checkpoints(), 4000));
+  EXPECT_EQ(std::ranges::count(slot.checkpoints(), 4000), 1);
   EXPECT_EQ(slot.checkpoints().back(), 8996);
 }
 

@@ -71,8 +71,8 @@ bool spells_out(std::string_view command, std::string_view description,
   for (const document::Span word : document::atoms_in(plain)) {
     if (document::is_frequent(word.in(plain), language)) { continue; }
     for (const document::Term term : document::terms_in(word.in(plain))) {
-      if (std::ranges::contains(given, term)) { continue; }
-      if (!std::ranges::contains(described, term)) { return false; }
+      if (std::ranges::count(given, term) > 0) { continue; }
+      if (std::ranges::count(described, term) == 0) { return false; }
       has_deed = true;
     }
   }

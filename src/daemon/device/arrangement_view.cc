@@ -208,7 +208,7 @@ arranging::Follower::Record read_stored_record(std::string_view json) {
   for (models::Part& part : record.order.plan.parts) {
     for (const std::string& file : {part.model, part.guesser}) {
       const models::KnownModel* const known = models::find_known(file);
-      if (known != nullptr && (known->is_owners || std::ranges::contains(kLeftOut, file))) {
+      if (known != nullptr && (known->is_owners || std::ranges::count(kLeftOut, file) > 0)) {
         part.files.push_back(file);
       }
     }

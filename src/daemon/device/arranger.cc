@@ -253,7 +253,9 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
   });
   for (models::Housemate& it : members) {
     it.unwanted.insert(it.unwanted.end(), bound.begin(), bound.end());
-    if (purpose == Purpose::Copy) { it.catalogue.append_range(held); }
+    if (purpose == Purpose::Copy) {
+      it.catalogue.insert(it.catalogue.end(), held.begin(), held.end());
+    }
   }
   if (models::is_refused(store_, wanted) || models::first_unasked(store_, {wanted}) != nullptr) {
     held.push_back(wanted);
