@@ -4,6 +4,7 @@
 #include <unicode/ucnv.h>
 
 #include <algorithm>
+#include <bitset>
 
 #include "base/mime.h"
 #include "base/text.h"
@@ -21,6 +22,14 @@ bool is_mostly_utf8(std::string_view text) {
     text.remove_prefix(std::max<std::size_t>(size, 1));
   }
   return sequences >= 2 * strays;
+}
+
+/// One name such as Ibáñez fits many encodings, and every detector errs on some of them.
+bool has_few_foreign_signs(std::string_view text) {
+  constexpr std::size_t kKindsMax = 3;
+  std::bitset<256> kinds;
+  for (const char byte : text) { kinds.set(static_cast<unsigned char>(byte)); }
+  return (kinds >> 0x80).count() <= kKindsMax;
 }
 
 }  // namespace
@@ -75,6 +84,7 @@ std::string guess_encoding(std::string_view bytes) {
   std::string sample;
   add_telling_sample(bytes, sample);
   if (is_mostly_utf8(sample)) { return {}; }
+  if (has_few_foreign_signs(sample)) { return std::string(kWesternEncoding); }
   int examined = 0;
   bool is_reliable = false;
   const Encoding guess = CompactEncDet::DetectEncoding(

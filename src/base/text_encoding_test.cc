@@ -42,7 +42,8 @@ TEST(GuessEncoding, ShortAndLongFilesReadAsTheyWereWritten) {
 }
 
 TEST(GuessEncoding, OneForeignSignInABanksFileIsEnough) {
-  for (const char* payee : {"Fee 3 €", "€5 coupon", "Müller", "Gebühr", "Café", "McDonald’s"}) {
+  for (const char* payee : {"Fee 3 €", "€5 coupon", "Müller", "Gebühr", "Café", "McDonald’s",
+                            "Ibáñez", "D’Angelo", "Sœur, 3 €"}) {
     for (const int rows : {1, 20'000}) {
       std::string text = "Date;Payee;Amount\n";
       for (int i = 0; i < rows; ++i) { text += "2026-03-10;Shell 4411;-61,20\n"; }

@@ -175,11 +175,13 @@ Result<document::Source> extracted_source(boost::asio::io_context& context, cons
 }
 
 Result<std::string> record_of_file(boost::asio::io_context& context, const AttachedFile& file,
-                                   ProgressLine& progress) {
+                                   const std::string& encoding, ProgressLine& progress) {
   Result<std::string> bytes = read_attached(file.path);
   if (!bytes) { return bytes.error(); }
+  extract::Hint hint = extract::hint_of(file.name, "");
+  hint.charset = encoding;
   const Result<document::Source> source =
-      extracted_source(context, file.name, *std::move(bytes), extract::hint_of(file.name, ""));
+      extracted_source(context, file.name, *std::move(bytes), hint);
   if (!source) { return source.error(); }
   openai::JsonWriter out;
   std::string line =
@@ -196,6 +198,7 @@ Result<std::string> record_of_file(boost::asio::io_context& context, const Attac
 /// as for documents. Names the other files on `notes`. Returns an entry for each file, but stops
 /// once `records` is too large for a batch.
 Result<std::vector<FolderEntry>> write_folder_records(const std::vector<AttachedFile>& files,
+                                                      const std::string& encoding,
                                                       LargeFile& records, Output& notes) {
   boost::asio::io_context context;
   ProgressLine progress(notes);
@@ -205,7 +208,7 @@ Result<std::vector<FolderEntry>> write_folder_records(const std::vector<Attached
     if (records.size() > openai::kBatchFileBytesMax) { break; }
     progress.show("reading file " + std::to_string(entries.size() + 1) + " of " +
                   std::to_string(files.size()) + ": " + file.name);
-    const Result<std::string> record = record_of_file(context, file, progress);
+    const Result<std::string> record = record_of_file(context, file, encoding, progress);
     if (!record) {
       progress.say(record.error().message);
       entries.push_back({.name = file.name, .cause = record.error().message});
@@ -296,7 +299,8 @@ Result<BatchInput> open_folder_input(const BatchOptions& options, Output& notes)
   }
   Result<LargeFile> file = LargeFile::temporary();
   if (!file) { return file.error(); }
-  Result<std::vector<FolderEntry>> entries = write_folder_records(found->files, *file, notes);
+  Result<std::vector<FolderEntry>> entries =
+      write_folder_records(found->files, task->encoding, *file, notes);
   if (!entries) { return entries.error(); }
   if (file->size() == 0) { return Error{options.input + ": none of its files can be read"}; }
   return BatchInput{

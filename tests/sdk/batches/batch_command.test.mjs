@@ -143,6 +143,13 @@ test('each kind of input gets its results in its own form', async (t) => {
     assert.equal(done.code, 3);
   });
 
+  await t.test('a folder in an encoding that the user names', async () => {
+    const folder = scratch(t);
+    writeFileSync(join(folder, 'a.txt'), Buffer.from('pia\xfe\xe3', 'latin1'));
+    const done = await batchAt(node, ['Shout:', folder, '--encoding', 'windows-1250']);
+    assert.match(done.stdout, /PIA[ţŢ][ăĂ]/, done.stderr);
+  });
+
   await t.test('request lines without a prompt', async () => {
     const body = { model: 'murmur', messages: [{ role: 'user', content: 'hi' }] };
     const line = { custom_id: 'a', method: 'POST', url: '/v1/chat/completions', body };
