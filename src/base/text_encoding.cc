@@ -27,9 +27,12 @@ bool is_mostly_utf8(std::string_view text) {
 /// One name such as Ibáñez fits many encodings, and every detector errs on some of them.
 bool has_few_foreign_signs(std::string_view text) {
   constexpr std::size_t kKindsMax = 3;
+  constexpr std::ptrdiff_t kLettersMax = 7;
   std::bitset<256> kinds;
   for (const char byte : text) { kinds.set(static_cast<unsigned char>(byte)); }
-  return (kinds >> 0x80).count() <= kKindsMax;
+  const auto is_letter = [](char byte) { return static_cast<unsigned char>(byte) >= 0xB0; };
+  return (kinds >> 0x80).count() <= kKindsMax &&
+         std::ranges::count_if(text, is_letter) <= kLettersMax;
 }
 
 }  // namespace

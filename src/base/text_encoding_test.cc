@@ -27,7 +27,7 @@ TEST(GuessEncoding, ShortAndLongFilesReadAsTheyWereWritten) {
   for (const auto& [line, encoding] :
        {std::pair{"Die Miete für März ist überwiesen.\n", "windows-1252"},
         {"Nájemné za březen už je zaplaceno, děkuji.\n", "windows-1250"},
-        {"Czynsz za październik został już zapłacony.\n", "windows-1250"},
+        {"Proszę zapłacić czynsz za październik.\n", "windows-1250"},
         {"Аренда за март уже оплачена.\n", "windows-1251"},
         {"每个月的房租怎么这么贵？\n", "gbk"},
         {"這個月的房租已經付清了。\n", "big5"},
@@ -51,6 +51,12 @@ TEST(GuessEncoding, OneForeignSignInABanksFileIsEnough) {
       EXPECT_TRUE(read_by_guess(saved_as(text, "windows-1252")) == text) << payee << rows;
     }
   }
+}
+
+TEST(GuessEncoding, FewKindsOfLettersAreEnoughIfTheyAreMany) {
+  std::string text;
+  for (int i = 0; i < 20; ++i) { text += "Czynsz za październik został już zapłacony.\n"; }
+  EXPECT_EQ(guess_encoding(saved_as(text, "windows-1250")), "windows-1250");
 }
 
 TEST(GuessEncoding, AFaultDoesNotMakeUtf8AnotherEncoding) {

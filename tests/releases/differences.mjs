@@ -26,4 +26,11 @@ const ofGossip = all.flatMap((release) => [
   { release, part: 'commands', facts: lostOfPeers, words: '`accepts_bulk`' },
 ]);
 
-export const differences = [...ofFirst, ...ofDeletions, ...ofGossip];
+const ofUrl = all.map((release) => ({
+  release,
+  part: 'help',
+  facts: / --help: --url$/,
+  words: 'no longer take `--url`',
+}));
+
+export const differences = [...ofFirst, ...ofDeletions, ...ofGossip, ...ofUrl];
