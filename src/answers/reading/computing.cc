@@ -5,6 +5,7 @@
 #include <optional>
 #include <ranges>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "answers/helpers/candidates.h"
@@ -14,6 +15,7 @@
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
 #include "answers/reading/table/read/meanings.h"
+#include "answers/reading/table/read/prices.h"
 #include "answers/reading/table/review/review.h"
 #include "answers/reading/table/word/statement.h"
 #include "answers/reading/table/word/translations.h"
@@ -121,6 +123,20 @@ bool leaves_word_out(const table::Verdict& verdict) {
          std::ranges::any_of(verdict.notes, says_so);
 }
 
+bool is_sound(const table::Verdict& it) { return it.fault.empty() && it.advice.empty(); }
+bool is_flawless(const table::Verdict& it) { return is_sound(it) && it.doubts.empty(); }
+
+/// Returns whether a second query only says less clearly what the first one does: it lists all
+/// groups with the first's among them, or code sees that it may mean the first.
+bool leads_to(const table::Verdict& second, const table::Verdict& first) {
+  if (!second.rival.empty()) { return agree(first, second.rival[0]); }
+  return first.outcome.line_count == 1 && first.formula.queries[0].order &&
+         std::ranges::any_of(second.outcome.lines, [&](const auto& line) {
+           return second.outcome.line_count > 1 && line.size() > 1 &&
+                  line[0].plain == first.outcome.lines[0][0].plain;
+         });
+}
+
 class Computing final : public Machine {
  public:
   explicit Computing(InquiryPtr inquiry) : inquiry_(std::move(inquiry)) {}
@@ -211,33 +227,49 @@ class Computing final : public Machine {
     }
     if (sheet_.rows.empty()) { return leave(orders); }
     meanings_.emplace(sheet_);
-    if (meanings_->empty() || !labels().empty()) { return go_on(&Computing::querying); }
-    writing_.start(
-        *inquiry_,
-        task_for(meanings_->conversation(),
-                 {.tokens_max = 2 * kQueryTokens, .form = grammar_form(meanings_->grammar())}),
-        orders);
-    return go_on(&Computing::labelling);
+    prices_.emplace(sheet_);
+    return label(*meanings_, orders) ? go_on(&Computing::labelling_values) : ask_for_prices(orders);
   }
 
-  /// Returns the labels of the values, which a file keeps for its next questions.
-  std::string& labels() {
+  /// Returns false if the model need not be asked for these labels.
+  bool label(const auto& asked, Orders& orders) {
+    if (asked.empty() || !labels(asked).empty()) { return false; }
+    writing_.start(*inquiry_,
+                   task_for(asked.conversation(), {.tokens_max = 2 * kQueryTokens,
+                                                   .form = grammar_form(asked.grammar())}),
+                   orders);
+    return true;
+  }
+
+  /// Returns the labels, which a file keeps for its next questions.
+  std::string& labels(const auto& asked) {
     constexpr std::size_t kKeptMax = 16;
     auto& kept = inquiry_->collection().files()[places_[0].file].document->parsed->labels;
     TraceHash hash;
-    hash.add(meanings_->grammar() + inquiry_->leader().model_name);
+    hash.add(asked.grammar() + inquiry_->leader().model_name);
     if (kept.size() >= kKeptMax && !kept.contains(hash.value())) { kept.clear(); }
     return kept[hash.value()];
   }
 
-  bool labelling(const RunView& run, Orders& orders) {
+  bool labelling_values(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
-    if (writing_.has_reply()) { labels() = meanings_->labels_in(writing_.reply().text); }
+    if (writing_.has_reply()) { labels(*meanings_) = meanings_->labels_in(writing_.reply().text); }
+    return ask_for_prices(orders);
+  }
+
+  bool ask_for_prices(Orders& orders) {
+    return go_on(label(*prices_, orders) ? &Computing::labelling_prices : &Computing::querying);
+  }
+
+  bool labelling_prices(const RunView& run, Orders& orders) {
+    if (writing_.waits(*inquiry_, run, orders)) { return false; }
+    if (writing_.has_reply()) { labels(*prices_) = prices_->labels_in(writing_.reply().text); }
     return go_on(&Computing::querying);
   }
 
   bool querying(const RunView& run, Orders& orders) {
-    meanings_->apply(labels(), sheet_);
+    meanings_->apply(labels(*meanings_), sheet_);
+    prices_->apply(labels(*prices_), sheet_);
     table::Cues cues = cues_of_turn(inquiry_->question());
     cues.calculates = inquiry_->wish().may_calculate;
     std::vector<table::Turn> chat = turns_before(*inquiry_, cues);
@@ -294,16 +326,18 @@ class Computing final : public Machine {
       return ask(orders);
     }
     if (verdict.fault.empty() || !best_) { best_ = verdict; }
+    if (writing_.has_reply()) { attempts_.push_back(reply.text); }
     if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       return ask(orders, verdict);
     }
+    if (!is_flawless(*best_)) { mend_attempts(); }
     if (best_->is_declined) { return give_up(*best_, run, orders); }
     // A second query could not find the next row.
     const bool has_rowid = reply.text.find("rowid") != std::string::npos && verdict.fault.empty();
     if (has_rowid && opinion_) {
       orders.cancel(std::exchange(opinion_, nullptr), CancelReason::Needless);
     }
-    if (!opinion_ && !has_rowid && best_->fault.empty() && !run.obstacle() &&
+    if (!opinion_ && !has_rowid && !run.obstacle() &&
         run.plan.strategy.effort != Effort::Fast) {
       // The leader has its first prompt in the cache, so only the query takes time.
       Task task = query_task(true);
@@ -313,6 +347,19 @@ class Computing final : public Machine {
       patience_ = run.deadline;
     }
     return go_on(&Computing::comparing);
+  }
+
+  /// Takes the attempt with the fewest flaws, once code has mended what the model has not.
+  void mend_attempts() {
+    const auto flaws = [](const table::Verdict& it) {
+      return std::tuple(!it.fault.empty(), !it.advice.empty(), it.doubts.size());
+    };
+    table::Question last = *question_;
+    last.is_last_try = true;
+    for (const std::string& attempt : attempts_ | std::views::reverse) {
+      table::Verdict mended = review(last, attempt);
+      if (is_sound(mended) && flaws(mended) < flaws(*best_)) { best_ = std::move(mended); }
+    }
   }
 
   bool comparing(const RunView& run, Orders& orders) {
@@ -326,6 +373,11 @@ class Computing final : public Machine {
     }
     if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
+    if (!best_->rival.empty() && !second_reading_) {
+      is_undecided_ = true;
+      best_->doubts = {say("table_readings_differ")};
+      second_reading_.emplace(inquiry_->leader().name, best_->rival[0]);
+    }
     if (repeats(*best_, run)) {
       const std::string asked = document::comparable(inquiry_->question());
       for (const table::Column& it : sheet_.columns) {
@@ -353,10 +405,8 @@ class Computing final : public Machine {
   /// A second query counts only if code finds nothing wrong with it. It replaces one that has a
   /// flaw.
   void compare(table::Verdict second) {
-    const auto is_sound = [](const table::Verdict& it) {
-      return it.fault.empty() && it.advice.empty();
-    };
     const bool has_first = best_->fault.empty();
+    if (has_first && second.fault.empty() && leads_to(second, *best_)) { return; }
     if (has_first && second.fault.empty() && agree(*best_, second)) {
       if (opinion_->node == inquiry_->leader().name) { return; }  // that shows too little
       best_->doubts.clear();
@@ -567,6 +617,8 @@ class Computing final : public Machine {
   std::optional<table::Question> question_;
   Consultation writing_;
   std::optional<table::Meanings> meanings_;
+  std::optional<table::Prices> prices_;
+  std::vector<std::string> attempts_;
   const std::string& language_ = inquiry_->report.language;
   TaskPtr opinion_;                                                       // the second query
   Instant patience_;                                                      // with that

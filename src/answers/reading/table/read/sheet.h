@@ -59,6 +59,11 @@ struct Meter {
 /// A column that holds each different text once.
 struct Column {
   enum class Kind { Text, Number, Day };
+  /// Says that its numbers are for one of the things that another column counts.
+  struct Per {
+    std::size_t count = 0;
+    bool is_sure = false;  ///< they are prices of pieces, whose plain sum means nothing
+  };
 
   Sentence name;
   std::string sql;  ///< as a query names it: "price" with its quotes, or YEAR("date")
@@ -82,6 +87,7 @@ struct Column {
   std::optional<std::size_t> use = {};       ///< if it has readings: the column of their steps
   std::shared_ptr<const Meter> meter = {};   ///< if it is derived from such steps
   bool is_meter = false;                     ///< a model says so too
+  std::optional<Per> per = {};
   std::set<std::string> debits = {};         ///< the keys that mean money out
   std::set<std::string> failed = {};         ///< the keys that mean "not carried out"
   std::vector<std::string> stored{""};       ///< as in Source::values, until it has a kind

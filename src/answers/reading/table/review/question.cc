@@ -154,7 +154,7 @@ std::vector<Question::Kept> values_of(const Question& question) {
 
 void find_kept(Question& question, std::span<const Turn> chat) {
   std::set<const Column*> taken;
-  for (const Question::Kept& it : values_of(question)) { taken.insert(it.condition.column); }
+  for (const Question::Kept& it : question.named) { taken.insert(it.condition.column); }
   if (taken.empty()) { return; }  // "And in all?"
   for (const Turn& turn : chat) {
     for (Question::Kept& it : values_of(Question(turn.question, {}, *question.sheet))) {
@@ -196,6 +196,7 @@ Question::Question(std::string_view asked, std::span<const Turn> chat, const She
       meant(cues.refers_back ? key : own) {
   find_mentions(*this);
   find_parts(*this);
+  named = values_of(*this);
   if (cues.continues) { find_kept(*this, chat); }
 }
 
@@ -207,6 +208,7 @@ Question Question::about(const Sheet& other) const {
   same.kept.clear();
   find_mentions(same);
   find_parts(same);
+  same.named = values_of(same);
   return same;
 }
 

@@ -15,13 +15,14 @@ namespace {
 // clang-format off
 constexpr std::array kRules{
     // Which rows count.
-    skip_copies, skip_failed, keep_ties,
+    skip_copies, skip_failed, sort_extremes, keep_ties,
     // The values in its conditions.
-    move_value, widen_to_word, split_value, keep_whole_words, unknown_value, unnamed_year,
-    unnamed_value, longer_value,
+    move_value, widen_to_word, split_value, keep_whole_words, put_values, unknown_value,
+    unnamed_year, unnamed_value, longer_value,
     // Its arithmetic.
-    undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, unnamed_factor,
-    sum_of_balance, senseless_pair, part_currencies, subtract_refunds,
+    only_spending, undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, add_up_list,
+    count_pieces, needless_factor, unnamed_factor, sum_of_balance,
+    senseless_pair, part_currencies, subtract_refunds,
     // Whether it answers the question.
     unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
     dropped_value, netted_sides, first_for_last, many_for_one, unsorted_first,
@@ -78,6 +79,7 @@ Verdict after_rules(const Question& question, std::string_view reply, Dialect di
       all.formula = std::move(found.formula);
       all.outcome = std::move(outcome);
     }
+    if (!found.rival.empty()) { all.rival = std::move(found.rival); }
     if (all.advice.empty()) { all.advice = found.advice; }
     all.notes.insert(all.notes.end(), found.notes.begin(), found.notes.end());
     all.doubts.insert(all.doubts.end(), found.doubts.begin(), found.doubts.end());

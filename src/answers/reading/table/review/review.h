@@ -38,6 +38,7 @@ struct Verdict {
   /// A rule sets it to replace the query. The review returns the query that it has run.
   Formula formula = {};
   Outcome outcome = {};  ///< only of the review
+  std::vector<Verdict> rival = {};  ///< at most one other query that fits the question as well
 };
 
 /// Runs a model's reply, and holds it against every rule. A note says so if a rule has changed the

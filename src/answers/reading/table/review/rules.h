@@ -29,6 +29,14 @@ Rule take_last_balance;  ///< the balance of several rows is the one at their en
 Rule part_currencies;    ///< euros and yen get a line each
 Rule subtract_refunds;   ///< from the spending on one of many payees or purposes
 
+// slips.cc mends the form of a query.
+Rule put_values;       ///< a value of the question, in the place of a stale one or of none
+Rule sort_extremes;    ///< the first group with its MAX() is meant to be the greatest
+Rule only_spending;    ///< spending has no sign, and income is no part of it
+Rule add_up_list;      ///< the model keeps listing numbers where one is asked for
+Rule count_pieces;     ///< a sum of prices lacks their quantities
+Rule needless_factor;  ///< doubts a product if one factor looks like that product already
+
 // words.cc holds the query against the question's names and numbers.
 Rule unknown_value;   ///< no row has a text of the query
 Rule unnamed_year;    ///< the model has chosen one of several years

@@ -57,9 +57,15 @@ bool is_asked_for(const Condition& condition, std::string_view words, const Case
   const bool skips_failed =
       !column.failed.empty() &&
       column.failed.contains(key) == (condition.test == Condition::Test::IsNot);
-  if (key.empty() || skips_failed || (question.cues.spending && column.debits.contains(key))) {
-    return true;
-  }
+  // One of several kinds of spending is not all of it.
+  const auto takes_debit = [&](const std::string& debit) {
+    return std::ranges::any_of(conditions_in(it.formula.queries), [&](const Condition* one) {
+      return one->column == &column && one->key() == debit;
+    });
+  };
+  const bool takes_debits = question.cues.spending && column.debits.contains(key) &&
+                            std::ranges::all_of(column.debits, takes_debit);
+  if (key.empty() || skips_failed || takes_debits) { return true; }
   // People have many words for "yes" or for an empty cell, but "Who has paid?" is not "no".
   if (const auto state = moa::as_yes_or_no(key)) {
     return state != "no" || condition.test != Condition::Test::Is ||
@@ -343,8 +349,12 @@ Verdict unused_column(const Case& it) {
   const auto is_used = [&](const Column& column) {
     return is_named(column) && stands_in(document::comparable(column.name), words);
   };
+  // "How many crates" asks for that column, and not for the number of rows.
+  const bool counts = it.formula.is_one_query() && it.formula.queries[0].items.size() == 1 &&
+                      it.formula.queries[0].items[0].function == Item::Function::Count;
   for (const Column& column : it.sheet.columns) {
-    if (is_named(column) && !is_used(column) && std::ranges::any_of(it.sheet.columns, is_used)) {
+    if (is_named(column) && !is_used(column) &&
+        (counts || std::ranges::any_of(it.sheet.columns, is_used))) {
       return {.advice = "I also name " + column.sql + ".",
               .doubts = {say("table_word_ignored", column.name)}};
     }

@@ -138,6 +138,18 @@ Statement::Statement(std::string question, std::string_view language, const Verd
     names_.push_back(document::comparable(holder));
     add_holder(holder);
   }
+  // "Who" may mean another column than that.
+  const auto is_text = [](const Column& it) { return it.kind == Column::Kind::Text; };
+  if (wants_name && names_.size() == 1 && verdict.outcome.is_extreme &&
+      std::ranges::count_if(sheet.columns, is_text) == 2) {
+    const Column& other = *std::ranges::find_if(
+        sheet.columns, [&](const Column& it) { return is_text(it) && &it != &labels; });
+    for (const std::string& holder : holders_of(verdict, other, true)) {
+      if (is_named_in(document::comparable(question_), holder)) { continue; }
+      result_.insert(result_.size() - 1, ", " + holder);
+      facts_.insert(0, holder + ", ");
+    }
+  }
   if (names_.empty() && sheet.dates() != nullptr) {
     std::ranges::for_each(holders_of(verdict, *sheet.dates(), false), add_holder);
   }

@@ -1,0 +1,173 @@
+// The rules that mend a slip in a query's form, where the question leaves little doubt.
+#include <algorithm>
+#include <cmath>
+
+#include "answers/reading/table/read/prices.h"
+#include "answers/reading/table/review/rules.h"
+#include "answers/reading/table/run/outcome.h"
+#include "answers/votes/asked.h"
+#include "answers/votes/vocabulary.h"
+
+namespace murmur::table {
+namespace {
+
+using enum Item::Function;
+
+/// Returns whether a column is `one` and `other` joined by a sign, in either order.
+bool joins(const Column& column, const Column& one, char sign, const Column& other) {
+  return column.name == in_words(one.name, sign, other.name) ||
+         column.name == in_words(other.name, sign, one.name);
+}
+
+/// Puts the one value that the question has for a column into the place of another.
+void put_value(const Question::Kept& value, bool may_add, const Case& it, Query& query) {
+  const Column& column = it.sheet.origin_of(*value.condition.column);
+  const auto tests = [&](const auto& list) { return &it.sheet.origin_of(*list[0].column) == &column; };
+  const auto list = std::ranges::find_if(query.where, tests);
+  if (list == query.where.end()) {
+    if (may_add && std::ranges::count(query.groups, value.condition.column) == 0) {
+      query.where.push_back({value.condition});
+    }
+    return;
+  }
+  const Condition& old = list->front();
+  if (list->size() == 1 && std::ranges::count_if(query.where, tests) == 1 && old.inner.empty() &&
+      old.column == value.condition.column && old.test == Condition::Test::Is &&
+      old.key() != value.condition.key() && !is_named_in(it.question.own, old.key())) {
+    *list = {value.condition};
+  }
+}
+
+}  // namespace
+
+Verdict put_values(const Case& it) {
+  const Question& question = it.question;
+  if (!it.formula.is_one_query() || question.cues.difference || question.cues.share ||
+      moa::has_denial(question.own)) {
+    return {};
+  }
+  Verdict made{.formula = it.formula};
+  Query& query = made.formula.queries[0];
+  for (const Question::Kept& value : question.named) {
+    const auto is_alike = [&](const Question::Kept& other) {
+      return other.condition.column == value.condition.column || other.word == value.word;
+    };
+    if (std::ranges::count_if(question.named, is_alike) > 1 ||
+        value.condition.test != Condition::Test::Is) {
+      continue;
+    }
+    const bool is_missed = question.is_last_try && !unused_value(it).fault.empty();
+    if (question.cues.continues || is_missed) { put_value(value, is_missed, it, query); }
+  }
+  for (const Question::Kept& value : question.kept) { put_value(value, false, it, query); }
+  return outcome_of(query, it.sheet).rows.empty() && !question.cues.continues ? Verdict() : made;
+}
+
+Verdict sort_extremes(const Case& it) {
+  Verdict made{.formula = it.formula};
+  for (Query& query : made.formula.queries) {
+    if (query.limit > 0 && !query.order && !query.groups.empty() && !query.items.empty() &&
+        query.items.back().is_extreme()) {
+      query.order = query.items.back();
+      query.descends = query.order->function == Most;
+    }
+  }
+  return made;
+}
+
+Verdict only_spending(const Case& it) {
+  const Column* const spending = it.sheet.spending();
+  if (spending == nullptr) { return {}; }
+  const auto income = std::ranges::find_if(it.sheet.columns, [&](const Column& one) {
+    return one.is_spending && &one != spending;
+  });
+  Verdict made{.formula = it.formula};
+  std::vector<Query>& queries = made.formula.queries;
+  for (Query& query : queries) {  // it has no negative values
+    std::erase_if(query.where, [&](const std::vector<Condition>& list) {
+      return list.size() == 1 && list[0].column == spending && list[0].inner.empty() &&
+             list[0].test == Condition::Test::Below && list[0].number == 0;
+    });
+  }
+  if (income == it.sheet.columns.end() || queries[0].items.size() != 1) { return made; }
+  const std::vector<Item> sides{{Sum, spending}, {Sum, &*income}};
+  const bool adds_sums = it.formula.steps == "qq+" && queries[0].where == queries[1].where &&
+                         std::ranges::is_permutation(
+                             sides, std::vector{queries[0].items[0], queries[1].items[0]});
+  const bool adds_cells =
+      it.formula.is_one_query() && joins(*queries[0].items[0].column, *spending, '+', *income);
+  const bool has_income = !outcome_of(Query{{sides[1]}, queries[0].where}, it.sheet).rows.empty();
+  if ((adds_sums || adds_cells) && (it.question.cues.spending || !has_income)) {
+    made.formula.steps = "q";
+    queries.resize(1);
+    queries[0].items[0].column = spending;
+  }
+  return made;
+}
+
+Verdict add_up_list(const Case& it) {
+  if (!it.question.is_last_try || many_for_one(it).advice.empty() || !it.question.cues.calculates ||
+      moa::asked_by(it.question.text).wanted != moa::Wanted::Number) {
+    return {};
+  }
+  Verdict made{.formula = it.formula};
+  Query& query = made.formula.queries[0];
+  const Column& column = *query.items[0].column;
+  const auto is_year = [&](auto row) { return column.value(row) > 1800 && column.value(row) < 2100; };
+  if (column.use || column.per || query.limit > 0 || !query.groups.empty() ||
+      it.sheet.origin_of(column).kind != Column::Kind::Number ||
+      std::ranges::all_of(it.outcome.rows, is_year)) {
+    return {};
+  }
+  query.items[0].function = Sum;
+  return made;
+}
+
+Verdict count_pieces(const Case& it) {
+  Formula product = it.formula;
+  bool is_sure = it.outcome.rows.size() > 1;
+  const auto multiply = [&](Item& item) {
+    if (item.function != Sum || !item.column->per) { return; }
+    const Column& count = it.sheet.columns[item.column->per->count];
+    const auto has_count = [&](const Query& query) {
+      return std::ranges::count(query.items, &count, &Item::column) > 0;
+    };
+    if (std::ranges::any_of(it.formula.queries, has_count)) { return; }
+    is_sure = is_sure && item.column->per->is_sure;
+    product.derived.push_back(std::make_shared<Column>(calculated(count, '*', *item.column)));
+    item.column = product.derived.back().get();
+  };
+  for (Query& query : product.queries) {
+    const auto sorted = std::ranges::find(query.items, query.order);
+    std::ranges::for_each(query.items, multiply);
+    if (sorted != query.items.end()) {
+      query.order = *sorted;
+    } else if (query.order) {
+      multiply(*query.order);
+    }
+  }
+  Outcome outcome = outcome_of(product, it.sheet);
+  if (product.queries == it.formula.queries || difference_of(it.outcome, outcome).empty()) {
+    return {};
+  }
+  if (is_sure) { return {.formula = product}; }
+  return {.rival = {{.formula = product, .outcome = std::move(outcome)}}};
+}
+
+Verdict needless_factor(const Case& it) {
+  const std::vector<Item>& items = it.formula.queries[0].items;
+  if (items.empty() || items.back().function != Sum || !items.back().column->sql.empty()) {
+    return {};
+  }
+  for (const Column& whole : it.sheet.columns) {
+    for (const Column& count : it.sheet.columns) {
+      if (&whole != &count && joins(*items.back().column, whole, '*', count) &&
+          grows_with(whole, count) && !is_named_in(it.question.own, count.name.text())) {
+        return {.doubts = {say("table_name_guessed", count.name)}};
+      }
+    }
+  }
+  return {};
+}
+
+}  // namespace murmur::table
