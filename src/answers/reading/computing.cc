@@ -127,9 +127,11 @@ bool is_sound(const table::Verdict& it) { return it.fault.empty() && it.advice.e
 bool is_flawless(const table::Verdict& it) { return is_sound(it) && it.doubts.empty(); }
 
 /// Returns whether a second query only says less clearly what the first one does: it lists all
-/// groups with the first's among them, or code sees that it may mean the first.
+/// groups with the first's among them, or it sums prices without the first's quantities.
 bool leads_to(const table::Verdict& second, const table::Verdict& first) {
-  if (!second.rival.empty()) { return agree(first, second.rival[0]); }
+  if (!second.rival.empty()) {
+    return !second.formula.queries[0].items[0].counts() && agree(first, second.rival[0]);
+  }
   return first.outcome.line_count == 1 && first.formula.queries[0].order &&
          std::ranges::any_of(second.outcome.lines, [&](const auto& line) {
            return second.outcome.line_count > 1 && line.size() > 1 &&
@@ -337,7 +339,7 @@ class Computing final : public Machine {
     if (has_rowid && opinion_) {
       orders.cancel(std::exchange(opinion_, nullptr), CancelReason::Needless);
     }
-    if (!opinion_ && !has_rowid && !run.obstacle() &&
+    if (!opinion_ && !has_rowid && best_->fault.empty() && !run.obstacle() &&
         run.plan.strategy.effort != Effort::Fast) {
       // The leader has its first prompt in the cache, so only the query takes time.
       Task task = query_task(true);

@@ -145,8 +145,8 @@ TEST(Exports, TheBalanceOfAPeriodIsItsLastInEitherOrderOfRows) {
                                "-- at the start\nSELECT rest FROM t WHERE MONTH(day) = 3"),
                        {"is 610 ("}));
     EXPECT_TRUE(tells(told_of({table}, "change", "SUM(got - paid) FROM t"), {"is 107."}));
-    EXPECT_TRUE(tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"),
-                      {order == 0 ? "is 30, " : "is 41, 7"}));
+    EXPECT_TRUE(
+        tells(told_of({table}, "paid in March", "paid FROM t WHERE MONTH(day) = 3"), {"is 78."}));
   }
 }
 

@@ -55,7 +55,8 @@ bool grows_with(const Column& whole, const Column& count) {
   const std::size_t rows = whole.cells.size();
   return rows >= kRowsMin &&
          spread_of(rows, [&](auto row) { return whole.value(row) / count.value(row); }) <
-             kShareMax * spread_of(rows, [&](auto row) { return whole.value(row); });
+             kShareMax * spread_of(
+                             rows, [&](auto row) { return whole.value(row); });
 }
 
 Prices::Prices(const Sheet& sheet) {
@@ -95,6 +96,7 @@ std::string Prices::grammar() const {
 
 std::string Prices::labels_in(std::string_view reply) const {
   std::string labels;
+  reply = trimmed(reply);
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const std::string_view line = take_before(reply, "\n");
     labels += line.ends_with(" quantity") ? 'q' : line.ends_with(" hours") ? 'h' : ' ';

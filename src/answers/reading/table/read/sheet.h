@@ -88,9 +88,9 @@ struct Column {
   std::shared_ptr<const Meter> meter = {};   ///< if it is derived from such steps
   bool is_meter = false;                     ///< a model says so too
   std::optional<Per> per = {};
-  std::set<std::string> debits = {};         ///< the keys that mean money out
-  std::set<std::string> failed = {};         ///< the keys that mean "not carried out"
-  std::vector<std::string> stored{""};       ///< as in Source::values, until it has a kind
+  std::set<std::string> debits = {};    ///< the keys that mean money out
+  std::set<std::string> failed = {};    ///< the keys that mean "not carried out"
+  std::vector<std::string> stored{""};  ///< as in Source::values, until it has a kind
 
   /// Returns `sql` without quotes and spaces, as models write it by themselves.
   [[nodiscard]] std::string bare_sql() const;

@@ -177,12 +177,13 @@ Cues cues_in(std::string_view question) {
   std::array<int, kCueHeadings.size()> scores{};
   moa::score_sentence(moa::kCueWeights, moa::as_one_sentence(question), scores);
   const auto [none, share, difference, spending, back] = scores;
+  const bool is_short = document::words_in(question).size() <= kFewWords;
   // These are the log-odds of each cue by itself. In doubt, the model stays free.
   return {.share = share > std::max(kUnit / 2, difference),
           .difference = difference > std::max(kUnit / 2, share),
           .spending = spending > 0,
-          .refers_back = back > 0,
-          .stands_alone = back < -kUnit / 2 && document::words_in(question).size() > kFewWords};
+          .refers_back = back > kUnit,
+          .stands_alone = back < (is_short ? -2 * kUnit : 0)};
 }
 
 Question::Question(std::string_view asked, std::span<const Turn> chat, const Sheet& about,

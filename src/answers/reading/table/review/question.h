@@ -75,8 +75,8 @@ struct Question {
   std::string meant;    ///< the one of those two whose conditions hold
   std::vector<Mention> mentions;
   std::vector<Part> parts;
-  std::vector<Kept> named;  ///< the cells, words of cells and months of its own text
-  std::vector<Kept> kept;  ///< only if it continues, and names a value itself
+  std::vector<Kept> named;   ///< the cells, words of cells and months of its own text
+  std::vector<Kept> kept;    ///< only if it continues, and names a value itself
   bool is_last_try = false;  ///< the model is not asked again, so code mends more
 };
 

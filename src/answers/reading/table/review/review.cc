@@ -21,7 +21,7 @@ constexpr std::array kRules{
     unnamed_year, unnamed_value, longer_value,
     // Its arithmetic.
     only_spending, undo_own_refunds, use_meter_steps, unnamed_day, take_last_balance, add_up_list,
-    count_pieces, needless_factor, unnamed_factor, sum_of_balance,
+    count_pieces, rows_for_names, needless_factor, unnamed_factor, sum_of_balance,
     senseless_pair, part_currencies, subtract_refunds,
     // Whether it answers the question.
     unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
@@ -49,6 +49,9 @@ Verdict without_query(const ParsedQuery& parsed, const Question& question) {
       made.advice = "The table has " + it.sql +
                     ". If all of it is about something that I name, that needs no condition.";
     }
+  }
+  if (question.cues.continues && !question.named.empty() && question.earlier.contains("→")) {
+    made.advice = "Repeat the last calculation for " + question.named[0].word + ".";
   }
   return made;
 }

@@ -37,7 +37,7 @@ struct Verdict {
   std::vector<Sentence> doubts = {};
   /// A rule sets it to replace the query. The review returns the query that it has run.
   Formula formula = {};
-  Outcome outcome = {};  ///< only of the review
+  Outcome outcome = {};             ///< only of the review
   std::vector<Verdict> rival = {};  ///< at most one other query that fits the question as well
 };
 

@@ -35,6 +35,7 @@ Rule sort_extremes;    ///< the first group with its MAX() is meant to be the gr
 Rule only_spending;    ///< spending has no sign, and income is no part of it
 Rule add_up_list;      ///< the model keeps listing numbers where one is asked for
 Rule count_pieces;     ///< a sum of prices lacks their quantities
+Rule rows_for_names;   ///< "How many workers" may not mean their rows
 Rule needless_factor;  ///< doubts a product if one factor looks like that product already
 
 // words.cc holds the query against the question's names and numbers.

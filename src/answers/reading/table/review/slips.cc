@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "answers/language/words.h"
 #include "answers/reading/table/read/prices.h"
 #include "answers/reading/table/review/rules.h"
 #include "answers/reading/table/run/outcome.h"
@@ -22,7 +23,9 @@ bool joins(const Column& column, const Column& one, char sign, const Column& oth
 /// Puts the one value that the question has for a column into the place of another.
 void put_value(const Question::Kept& value, bool may_add, const Case& it, Query& query) {
   const Column& column = it.sheet.origin_of(*value.condition.column);
-  const auto tests = [&](const auto& list) { return &it.sheet.origin_of(*list[0].column) == &column; };
+  const auto tests = [&](const auto& list) {
+    return &it.sheet.origin_of(*list[0].column) == &column;
+  };
   const auto list = std::ranges::find_if(query.where, tests);
   if (list == query.where.end()) {
     if (may_add && std::ranges::count(query.groups, value.condition.column) == 0) {
@@ -30,10 +33,18 @@ void put_value(const Question::Kept& value, bool may_add, const Case& it, Query&
     }
     return;
   }
-  const Condition& old = list->front();
-  if (list->size() == 1 && std::ranges::count_if(query.where, tests) == 1 && old.inner.empty() &&
-      old.column == value.condition.column && old.test == Condition::Test::Is &&
-      old.key() != value.condition.key() && !is_named_in(it.question.own, old.key())) {
+  const auto is_stale = [&](const Condition& old) {
+    return old.inner.empty() && old.column == value.condition.column &&
+           old.test == Condition::Test::Is && old.key() != value.condition.key() &&
+           !is_named_in(it.question.own, old.key());
+  };
+  const auto stale = static_cast<std::size_t>(std::ranges::count_if(*list, is_stale));
+  // "And in August?" is not about July too.
+  const bool is_beside = stale == 1 && list->size() == 2 && it.question.cues.continues &&
+                         is_named_in(it.question.own, value.word) &&
+                         std::ranges::count(*list, value.condition.key(), &Condition::key) == 1;
+  if ((list->size() == 1 && stale == 1 && std::ranges::count_if(query.where, tests) == 1) ||
+      is_beside) {
     *list = {value.condition};
   }
 }
@@ -78,9 +89,8 @@ Verdict sort_extremes(const Case& it) {
 Verdict only_spending(const Case& it) {
   const Column* const spending = it.sheet.spending();
   if (spending == nullptr) { return {}; }
-  const auto income = std::ranges::find_if(it.sheet.columns, [&](const Column& one) {
-    return one.is_spending && &one != spending;
-  });
+  const auto income = std::ranges::find_if(
+      it.sheet.columns, [&](const Column& one) { return one.is_spending && &one != spending; });
   Verdict made{.formula = it.formula};
   std::vector<Query>& queries = made.formula.queries;
   for (Query& query : queries) {  // it has no negative values
@@ -91,9 +101,9 @@ Verdict only_spending(const Case& it) {
   }
   if (income == it.sheet.columns.end() || queries[0].items.size() != 1) { return made; }
   const std::vector<Item> sides{{Sum, spending}, {Sum, &*income}};
-  const bool adds_sums = it.formula.steps == "qq+" && queries[0].where == queries[1].where &&
-                         std::ranges::is_permutation(
-                             sides, std::vector{queries[0].items[0], queries[1].items[0]});
+  const bool adds_sums =
+      it.formula.steps == "qq+" && queries[0].where == queries[1].where &&
+      std::ranges::is_permutation(sides, std::vector{queries[0].items[0], queries[1].items[0]});
   const bool adds_cells =
       it.formula.is_one_query() && joins(*queries[0].items[0].column, *spending, '+', *income);
   const bool has_income = !outcome_of(Query{{sides[1]}, queries[0].where}, it.sheet).rows.empty();
@@ -113,7 +123,9 @@ Verdict add_up_list(const Case& it) {
   Verdict made{.formula = it.formula};
   Query& query = made.formula.queries[0];
   const Column& column = *query.items[0].column;
-  const auto is_year = [&](auto row) { return column.value(row) > 1800 && column.value(row) < 2100; };
+  const auto is_year = [&](auto row) {
+    return column.value(row) > 1800 && column.value(row) < 2100;
+  };
   if (column.use || column.per || query.limit > 0 || !query.groups.empty() ||
       it.sheet.origin_of(column).kind != Column::Kind::Number ||
       std::ranges::all_of(it.outcome.rows, is_year)) {
@@ -130,7 +142,9 @@ Verdict count_pieces(const Case& it) {
     if (item.function != Sum || !item.column->per) { return; }
     const Column& count = it.sheet.columns[item.column->per->count];
     const auto has_count = [&](const Query& query) {
-      return std::ranges::count(query.items, &count, &Item::column) > 0;
+      // A sum of prices that is divided by their number is a mean.
+      return std::ranges::any_of(query.items,
+                                 [&](Item one) { return one.column == &count || one.counts(); });
     };
     if (std::ranges::any_of(it.formula.queries, has_count)) { return; }
     is_sure = is_sure && item.column->per->is_sure;
@@ -152,6 +166,27 @@ Verdict count_pieces(const Case& it) {
   }
   if (is_sure) { return {.formula = product}; }
   return {.rival = {{.formula = product, .outcome = std::move(outcome)}}};
+}
+
+Verdict rows_for_names(const Case& it) {
+  const Query& query = it.formula.queries[0];
+  if (!it.formula.is_one_query() || query.items.size() != 1 || query.items[0].function != Count ||
+      !query.groups.empty()) {
+    return {};
+  }
+  for (const Column& column : it.sheet.columns) {
+    const std::string name = document::comparable(column.name);
+    if (column.kind != Column::Kind::Text || query.uses(column) ||
+        !(stands_in(name, it.question.own) || has_word(words_of_key(it.question.own), name))) {
+      continue;
+    }
+    Formula names = it.formula;
+    names.queries[0].items[0] = {Distinct, &column};
+    if (Outcome outcome = outcome_of(names, it.sheet); outcome.number < it.outcome.number) {
+      return {.rival = {{.formula = names, .outcome = std::move(outcome)}}};
+    }
+  }
+  return {};
 }
 
 Verdict needless_factor(const Case& it) {

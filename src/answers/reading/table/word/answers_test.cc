@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "answers/language/document_test_support.h"
+#include "answers/reading/table/read/prices.h"
 #include "answers/reading/table/word/statement.h"
 
 namespace murmur::table {
@@ -69,6 +70,97 @@ TEST(TableQuestion, AFollowUpKeepsWhatItDoesNotReplace) {
   EXPECT_EQ(advice("And in all?", {lamps}, ""), "");
 }
 
+constexpr const char* kSeeds =
+    "plant,packets,price\nLeek,3,2.50\nKale,2,1.90\nBasil,7,1.50\nLeek,4,2.10\nOnion,1,3.20\n";
+
+/// Returns the result after a model has given the columns of numbers these words.
+std::string priced(const std::string& csv, std::string_view words, std::string_view query) {
+  Sheet sheet = sheet_from({document::test::named("a.csv", document::test::table_of(csv, ','))});
+  const Prices prices(sheet);
+  prices.apply(prices.labels_in(words), sheet);
+  const Verdict verdict = review(Question("What is it for Leek or all?", {}, sheet), query);
+  return verdict.outcome.lines.at(0).at(0).plain +
+         (verdict.rival.empty() ? "" : " or " + verdict.rival[0].outcome.lines[0][0].plain);
+}
+
+TEST(TablePrices, ASumOfPricesCountsTheirPieces) {
+  const char* const words = "\npackets = quantity\nprice = price\n";
+  const std::string leeks = " FROM t WHERE plant = 'Leek'";
+  EXPECT_EQ(priced(kSeeds, words, "SELECT SUM(price)" + leeks + ";"), "15.9");
+  EXPECT_EQ(priced(kSeeds, words, "SELECT SUM(price * packets)" + leeks + ";"), "15.9");
+  EXPECT_EQ(priced(kSeeds, words, "SELECT SUM(price)" + leeks + " AND packets > 0;"), "15.9");
+  EXPECT_EQ(priced(kSeeds, "packets = hours\nprice = rate\n", "SELECT SUM(price)" + leeks + ";"),
+            "4.6 or 15.9");
+  EXPECT_EQ(priced("plant,packets,price\nLeek,3,2.50\nKale,2,1.90\n", words,
+                   "SELECT SUM(price)" + leeks + ";"),
+            "2.5 or 7.5")
+      << "one row may be asked for its price";
+}
+
+TEST(TablePrices, OtherSumsAndMeansStay) {
+  const char* const words = "packets = quantity\nprice = price\n";
+  const std::string leeks = " FROM t WHERE plant = 'Leek';";
+  EXPECT_EQ(priced(kSeeds, "packets = rooms\nprice = price\n", "SELECT SUM(price)" + leeks), "4.6");
+  EXPECT_EQ(priced(kSeeds, words, "SELECT AVG(price)" + leeks), "2.3");
+  EXPECT_EQ(priced(kSeeds, words, "SELECT SUM(price) / COUNT(*)" + leeks), "2.3");
+  const std::string head = "plant,packets,price\n";
+  EXPECT_EQ(priced(head + "Leek,3,7.47\nKale,7,2.03\nLeek,6,3.30\nBasil,1,9.90\n", words,
+                   "SELECT SUM(price)" + leeks),
+            "10.77")
+      << "each row costs whole cents for a piece, so these are totals";
+  EXPECT_EQ(priced(head + "Leek,41.3,70.17\nKale,20.1,35.02\nLeek,8.4,14.60\nBasil,55,93\n", words,
+                   "SELECT SUM(price)" + leeks),
+            "84.77")
+      << "the price grows with the litres";
+}
+
+TEST(TableQuestion, CodeMendsWhatTheModelKeepsGettingWrong) {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(kOrders, ','))});
+  const auto last_try = [&](std::string_view asked, const std::string& query, bool is_last = true) {
+    Question question(asked, {}, sheet, {.calculates = true});
+    question.is_last_try = is_last;
+    const Verdict verdict = review(question, query);
+    return verdict.fault.empty() ? verdict.outcome.lines.at(0).at(0).plain : "none";
+  };
+  const std::string sum = R"(SELECT SUM("amount") FROM t)";
+  const std::string lamps = R"( WHERE "product" = 'Lamp';)";
+  EXPECT_EQ(last_try("How much came in March?", sum + ";"), "75.25");
+  EXPECT_EQ(last_try("How much came in March?", sum + ";", false), "none");
+  EXPECT_EQ(last_try("How much did not come in March?", sum + ";"), "none");
+  EXPECT_EQ(last_try("How much did chairs bring?", sum + lamps), "1200.6");
+  EXPECT_EQ(last_try("How many dollars did lamps bring?", R"(SELECT "amount" FROM t)" + lamps),
+            "75.25");
+  EXPECT_EQ(last_try("List the amounts of lamps.", R"(SELECT "amount" FROM t)" + lamps), "30");
+}
+
+TEST(TableQuestion, AFollowUpReplacesTheValueThatTheModelHasCopied) {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(kOrders, ','))});
+  const auto result = [&](std::string_view asked, const std::string& where) {
+    const std::vector<Turn> chat{{"What did lamps bring?", "$75.25"}};
+    return review(Question(asked, chat, sheet, {.refers_back = true, .continues = true}),
+                  R"(SELECT SUM("amount") FROM t WHERE "product" )" + where + ";")
+        .outcome.lines.at(0)[0]
+        .plain;
+  };
+  EXPECT_EQ(result("And chairs?", "= 'Lamp'"), "1200.6");
+  EXPECT_EQ(result("And chairs?", "IN ('Lamp', 'Chair')"), "1200.6");
+  EXPECT_EQ(result("And lamps and chairs?", "IN ('Lamp', 'Chair')"), "1275.85");
+  EXPECT_EQ(result("And without chairs?", "<> 'Chair'"), "75.25");
+}
+
+TEST(TableQuestion, RowsAreNotTakenForWhatAColumnHas) {
+  const Sheet sheet =
+      sheet_from({document::test::named("a.csv", document::test::table_of(kSeeds, ','))});
+  const auto counted = [&](std::string_view asked) {
+    return review(Question(asked, {}, sheet), "SELECT COUNT(*) FROM t;");
+  };
+  EXPECT_EQ(counted("How many plants are there?").rival.at(0).outcome.number, 4);
+  EXPECT_EQ(counted("How many packets are there?").advice, R"(I also name "packets".)");
+  EXPECT_TRUE(counted("How many lines are there?").rival.empty());
+}
+
 TEST(TableQuestion, AnOrdinaryWordIsNoNameButAKindIs) {
   std::string csv = "payee,kind,amount\nPLUS,Car,40\nNEXT,Car,7\n";
   for (int i = 1; i <= 12; ++i) { csv += "TESCO,Food," + std::to_string(i) + "\n"; }
@@ -96,7 +188,12 @@ TEST(TableQuestion, OneNumberIsNeitherAListNorTheFirstGroup) {
   EXPECT_TRUE(advice("How much did lamps bring?", lamps).contains("SUM()"));
   EXPECT_EQ(advice("List the amounts for lamps.", lamps), "");
   const std::string each = R"("region", MAX("amount") FROM t GROUP BY "region")";
-  EXPECT_EQ(advice("Who had the largest order?", each + " LIMIT 1"), "LIMIT needs ORDER BY.");
+  EXPECT_EQ(judged(kOrders, "Who had the smallest order?",
+                   R"(SELECT "region", MIN("amount") FROM t GROUP BY "region" LIMIT 1;)")
+                .substr(0, 9),
+            "USA $0.10");
+  EXPECT_EQ(advice("Who sold most?", R"("region", SUM("amount") FROM t GROUP BY "region" LIMIT 1)"),
+            "LIMIT needs ORDER BY.");
   EXPECT_EQ(advice("What was the largest order of each?", each + " LIMIT 5"), "");
 
   const Verdict listed = review(Question("", {}, sheet), "SELECT " + lamps + ";");
@@ -120,14 +217,15 @@ TEST(TableQuestion, OnlyARatioIsCalledAPercentage) {
 TEST(TableQuestion, IncomeIsNotAddedToSpending) {
   const Sheet sheet = sheet_from({document::test::named(
       "a.csv", document::test::table_of("what,amount\ntea,-4\nbus,-3\njam,-2\npay,50\n", ','))});
-  const auto is_refused = [&](const std::string& sum, bool spending) {
-    return !review(Question("How much?", {}, sheet, {.spending = spending}),
-                   "SELECT " + sum + " FROM t;")
-                .fault.empty();
+  const auto result = [&](const std::string& sum, bool spending) {
+    return review(Question("How much?", {}, sheet, {.spending = spending}), "SELECT " + sum + ";")
+        .outcome.number;
   };
-  EXPECT_TRUE(is_refused("SUM(spending) + SUM(income)", true));
-  EXPECT_FALSE(is_refused("SUM(spending) + SUM(income)", false));
-  EXPECT_FALSE(is_refused("SUM(income) - SUM(spending)", true));
+  EXPECT_EQ(result("SUM(spending) + SUM(income) FROM t", true), 9);
+  EXPECT_EQ(result("MAX(spending + income) FROM t", true), 4);
+  EXPECT_EQ(result("SUM(spending) FROM t WHERE spending < 0", true), 9);
+  EXPECT_EQ(result("SUM(spending) + SUM(income) FROM t", false), 59);
+  EXPECT_EQ(result("SUM(income) - SUM(spending) FROM t", true), 41);
 }
 
 TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
@@ -336,7 +434,7 @@ TEST(TableStatement, KeepsASentenceOnlyIfItHasTheResultAndNoOtherNumber) {
         "North paid -$1200.50.", "North paid €1200.50.", "North paid $1200.50 for 3 chairs.",
         "Zoe of North paid $1200.50.", "North and Norht paid $1200.50.",
         "North paid 1200.50 pounds.", "Das ist North, und der hat $1200.50."}) {
-    EXPECT_EQ(statement.sentence(it), "The result is $1200.50 (North).") << it;
+    EXPECT_EQ(statement.sentence(it), "The result is $1200.50 (North, Chair).") << it;
   }
 }
 
