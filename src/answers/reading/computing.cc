@@ -22,6 +22,7 @@
 #include "answers/reading/transcript.h"
 #include "answers/tuning.h"
 #include "base/hash.h"
+#include "base/numbers.h"
 #include "base/text.h"
 
 namespace murmur::moa {
@@ -126,17 +127,25 @@ bool leaves_word_out(const table::Verdict& verdict) {
 bool is_sound(const table::Verdict& it) { return it.fault.empty() && it.advice.empty(); }
 bool is_flawless(const table::Verdict& it) { return is_sound(it) && it.doubts.empty(); }
 
-/// Returns whether a second query only says less clearly what the first one does: it lists all
-/// groups with the first's among them, or it sums prices without the first's quantities.
+/// Returns whether a second query only says less clearly what the first one does: it sums prices
+/// without the first's quantities, or it lists all groups and the first has their winner.
 bool leads_to(const table::Verdict& second, const table::Verdict& first) {
+  const std::vector<table::Item>& items = second.formula.queries[0].items;
   if (!second.rival.empty()) {
-    return !second.formula.queries[0].items[0].counts() && agree(first, second.rival[0]);
+    return !items.empty() && !items[0].counts() && agree(first, second.rival[0]);
   }
-  return first.outcome.line_count == 1 && first.formula.queries[0].order &&
-         std::ranges::any_of(second.outcome.lines, [&](const auto& line) {
-           return second.outcome.line_count > 1 && line.size() > 1 &&
-                  line[0].plain == first.outcome.lines[0][0].plain;
-         });
+  const table::Query& sorted = first.formula.queries[0];
+  const auto& lines = second.outcome.lines;
+  if (first.outcome.line_count != 1 || !sorted.order || items.size() != 2 || lines.size() < 2 ||
+      lines.size() < second.outcome.line_count) {
+    return false;
+  }
+  const auto rank = [&](const auto& line) {
+    const double value = as_number<double>(line[1].plain).value_or(0);
+    return sorted.descends ? value : -value;
+  };
+  return items[1].column == sorted.order->column &&
+         std::ranges::max(lines, {}, rank)[0].plain == first.outcome.lines[0][0].plain;
 }
 
 class Computing final : public Machine {
@@ -260,6 +269,7 @@ class Computing final : public Machine {
   }
 
   bool ask_for_prices(Orders& orders) {
+    meanings_->apply(labels(*meanings_), sheet_);
     return go_on(label(*prices_, orders) ? &Computing::labelling_prices : &Computing::querying);
   }
 
@@ -270,7 +280,6 @@ class Computing final : public Machine {
   }
 
   bool querying(const RunView& run, Orders& orders) {
-    meanings_->apply(labels(*meanings_), sheet_);
     prices_->apply(labels(*prices_), sheet_);
     table::Cues cues = cues_of_turn(inquiry_->question());
     cues.calculates = inquiry_->wish().may_calculate;

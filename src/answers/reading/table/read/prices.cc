@@ -34,18 +34,35 @@ double spread_of(std::size_t rows, const auto& value) {
   return (squares / count) - (sum * sum / (count * count));
 }
 
-/// Returns whether several rows have more than one piece, and each of them costs whole cents.
-bool divides_evenly(const Column& amount, const Column& count) {
+bool is_whole(double number) { return std::abs(number - std::round(number)) < 1e-6; }
+
+/// Says what the amounts would cost for one piece, if they were totals.
+enum class Division {
+  Uneven,   ///< a part of a cent, so they are no totals
+  Even,     ///< whole cents, several times where chance would hardly give them
+  Unclear,  ///< also if the counts are so large that they may be grams
+};
+
+Division division_of(const Column& amount, const Column& count) {
+  constexpr double kPiecesMax = 100;
   std::size_t telling = 0;
+  bool is_uneven = false;
   for (std::size_t row = 0; row < count.cells.size(); ++row) {
-    const double cents = 100 * amount.value(row) / count.value(row);
-    if (!std::isfinite(cents)) { continue; }
-    if (std::abs(cents - std::round(cents)) > 1e-6) { return false; }
-    telling += std::fmod(100 * amount.value(row), 100 * count.value(row)) > 1e-6 &&
-               std::fmod(100, count.value(row)) != 0;
+    const double each = amount.value(row) / count.value(row);
+    if (!std::isfinite(each)) { continue; }
+    if (count.value(row) >= kPiecesMax) { return Division::Unclear; }
+    is_uneven = is_uneven || !is_whole(100 * each);
+    telling += !is_whole(each) && !is_whole(100 / count.value(row)) ? 1 : 0;
   }
-  return telling > 1;
+  if (is_uneven) { return Division::Uneven; }
+  return telling > 1 ? Division::Even : Division::Unclear;
 }
+
+// The letters for the first four of kColumnWords.
+constexpr char kQuantity = 'q';
+constexpr char kPrice = 'p';
+constexpr char kRate = 'r';
+constexpr char kHours = 'h';
 
 }  // namespace
 
@@ -99,9 +116,13 @@ std::string Prices::labels_in(std::string_view reply) const {
   reply = trimmed(reply);
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const std::string_view line = take_before(reply, "\n");
-    labels += line.ends_with(" quantity") ? 'q' : line.ends_with(" hours") ? 'h' : ' ';
-    if (line.ends_with(" price")) { labels.back() = 'p'; }
-    if (line.ends_with(" rate")) { labels.back() = 'r'; }
+    labels += ' ';
+    for (const auto& [word, letter] : {std::pair{" quantity", kQuantity},
+                                       {" price", kPrice},
+                                       {" rate", kRate},
+                                       {" hours", kHours}}) {
+      if (line.ends_with(word)) { labels.back() = letter; }
+    }
   }
   return labels;
 }
@@ -110,19 +131,22 @@ void Prices::apply(std::string_view labels, Sheet& sheet) const {
   const auto column = [&](std::size_t label) {
     return std::ranges::find(sheet.columns, Sentence(columns_[label]), &Column::name);
   };
-  const std::size_t counting = labels.find_first_of("qh");
+  const std::string counts{kQuantity, kHours};
+  const std::size_t counting = labels.find_first_of(counts);
   // Of two counts, such as "ordered" and "in stock", the question must choose.
-  if (counting == labels.npos || counting != labels.find_last_of("qh")) { return; }
+  if (counting == labels.npos || counting != labels.find_last_of(counts)) { return; }
   const auto count = column(counting);
   for (std::size_t i = 0; i < labels.size() && count != sheet.columns.end(); ++i) {
     const auto price = column(i);
-    if ((labels[i] != 'p' && labels[i] != 'r') || price == sheet.columns.end() ||
-        !has_plain_numbers(*price) || !has_plain_numbers(*count) || grows_with(*price, *count) ||
-        divides_evenly(*price, *count)) {
+    if ((labels[i] != kPrice && labels[i] != kRate) || price == sheet.columns.end() ||
+        !has_plain_numbers(*price) || !has_plain_numbers(*count) || grows_with(*price, *count)) {
       continue;
     }
-    price->per = {static_cast<std::size_t>(count - sheet.columns.begin()),
-                  labels[i] == 'p' && labels[counting] == 'q'};
+    const Division division = division_of(*price, *count);
+    if (division == Division::Even) { continue; }
+    price->per = {
+        static_cast<std::size_t>(count - sheet.columns.begin()),
+        labels[i] == kPrice && labels[counting] == kQuantity && division == Division::Uneven};
   }
   for (Sheet& other : sheet.others) { apply(labels, other); }
 }

@@ -141,12 +141,15 @@ std::vector<Question::Kept> values_of(const Question& question) {
   const std::vector<Column>& columns = question.sheet->columns;
   const auto months =
       std::ranges::find_if(columns, [](const Column& it) { return it.sql.starts_with("MONTH("); });
-  const std::string name(month_in(question.text));
+  const std::vector<std::string_view> words = words_of_key(question.text);
   for (unsigned month = 1; month <= 12 && months != columns.end(); ++month) {
     const std::string number = std::to_string(month);
-    const bool is_named = document::month_named(name) == month;
+    const auto name =
+        std::ranges::find(words, month, [](auto it) { return document::month_named(it); });
+    const bool is_named = name != words.end();
     if (is_named || stands_in(number + "月", question.text)) {
-      values.push_back({is_named ? name : number + "月", {&*months, Is, number, 1.0 * month}});
+      values.push_back(
+          {is_named ? std::string(*name) : number + "月", {&*months, Is, number, 1.0 * month}});
     }
   }
   return values;

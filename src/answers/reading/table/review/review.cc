@@ -25,7 +25,7 @@ constexpr std::array kRules{
     senseless_pair, part_currencies, subtract_refunds,
     // Whether it answers the question.
     unused_value, no_result, misnomer, echo, sum_of_readings, unused_word, unused_column,
-    dropped_value, netted_sides, first_for_last, many_for_one, unsorted_first,
+    dropped_value, stale_value, netted_sides, first_for_last, many_for_one, unsorted_first,
     // These only add notes on the result.
     period_of_use, parts_of_sum, repeated_rows};
 // clang-format on

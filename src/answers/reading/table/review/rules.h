@@ -31,6 +31,7 @@ Rule subtract_refunds;   ///< from the spending on one of many payees or purpose
 
 // slips.cc mends the form of a query.
 Rule put_values;       ///< a value of the question, in the place of a stale one or of none
+Rule stale_value;      ///< a follow-up has a value that it neither names nor keeps
 Rule sort_extremes;    ///< the first group with its MAX() is meant to be the greatest
 Rule only_spending;    ///< spending has no sign, and income is no part of it
 Rule add_up_list;      ///< the model keeps listing numbers where one is asked for

@@ -20,70 +20,86 @@ bool joins(const Column& column, const Column& one, char sign, const Column& oth
          column.name == in_words(other.name, sign, one.name);
 }
 
-/// Puts the one value that the question has for a column into the place of another.
-void put_value(const Question::Kept& value, bool may_add, const Case& it, Query& query) {
-  const Column& column = it.sheet.origin_of(*value.condition.column);
-  const auto tests = [&](const auto& list) {
-    return &it.sheet.origin_of(*list[0].column) == &column;
-  };
-  const auto list = std::ranges::find_if(query.where, tests);
-  if (list == query.where.end()) {
-    if (may_add && std::ranges::count(query.groups, value.condition.column) == 0) {
-      query.where.push_back({value.condition});
-    }
-    return;
-  }
-  const auto is_stale = [&](const Condition& old) {
-    return old.inner.empty() && old.column == value.condition.column &&
-           old.test == Condition::Test::Is && old.key() != value.condition.key() &&
-           !is_named_in(it.question.own, old.key());
-  };
-  const auto stale = static_cast<std::size_t>(std::ranges::count_if(*list, is_stale));
-  // "And in August?" is not about July too.
-  const bool is_beside = stale == 1 && list->size() == 2 && it.question.cues.continues &&
-                         is_named_in(it.question.own, value.word) &&
-                         std::ranges::count(*list, value.condition.key(), &Condition::key) == 1;
-  if ((list->size() == 1 && stale == 1 && std::ranges::count_if(query.where, tests) == 1) ||
-      is_beside) {
-    *list = {value.condition};
-  }
+/// Returns a query that code has chosen over the model's. The user is asked to check it.
+Verdict as_other_reading(Formula formula) {
+  return {.doubts = {say("table_readings_differ")}, .formula = std::move(formula)};
+}
+
+/// Returns whether a condition wants another value of the column, which the question does not have.
+bool is_stale(const Condition& old, const Question::Kept& value, const Question& question) {
+  return old.inner.empty() && old.column == value.condition.column &&
+         old.test == Condition::Test::Is && old.key() != value.condition.key() &&
+         !stands_in(old.key(), question.own) &&
+         std::ranges::none_of(question.named,
+                              [&](const auto& it) { return it.condition.key() == old.key(); });
+}
+
+bool is_only_one_of_its_column(const Question::Kept& value, const Question& question) {
+  return value.condition.test == Condition::Test::Is &&
+         std::ranges::count_if(question.named, [&](const Question::Kept& other) {
+           return other.condition.column == value.condition.column || other.word == value.word;
+         }) == 1;
 }
 
 }  // namespace
 
 Verdict put_values(const Case& it) {
   const Question& question = it.question;
-  if (!it.formula.is_one_query() || question.cues.difference || question.cues.share ||
-      moa::has_denial(question.own)) {
+  if (!question.is_last_try || !it.formula.is_one_query() || question.cues.difference ||
+      question.cues.share || moa::has_denial(question.own)) {
     return {};
   }
-  Verdict made{.formula = it.formula};
-  Query& query = made.formula.queries[0];
+  const std::string fault = unused_value(it).fault;
+  Formula formula = it.formula;
+  Where& where = formula.queries[0].where;
   for (const Question::Kept& value : question.named) {
-    const auto is_alike = [&](const Question::Kept& other) {
-      return other.condition.column == value.condition.column || other.word == value.word;
-    };
-    if (std::ranges::count_if(question.named, is_alike) > 1 ||
-        value.condition.test != Condition::Test::Is) {
+    if (!fault.contains(value.word) && !fault.contains("“" + value.condition.value + "”")) {
       continue;
     }
-    const bool is_missed = question.is_last_try && !unused_value(it).fault.empty();
-    if (question.cues.continues || is_missed) { put_value(value, is_missed, it, query); }
+    if (!is_only_one_of_its_column(value, question)) { return {}; }
+    const auto tests = [&](const std::vector<Condition>& list) {
+      return &it.sheet.origin_of(*list[0].column) == &it.sheet.origin_of(*value.condition.column);
+    };
+    const auto list = std::ranges::find_if(where, tests);
+    if (list == where.end()) {
+      where.push_back({value.condition});
+      return as_other_reading(formula);
+    }
+    if (list->size() > 1 || !is_stale(list->front(), value, question)) { return {}; }
+    // The model has copied the last calculation, and so has chosen the test itself.
+    const bool is_copy = question.cues.continues && is_named_in(question.key, list->front().key());
+    *list = {value.condition};
+    return is_copy ? Verdict{.formula = formula} : as_other_reading(formula);
   }
-  for (const Question::Kept& value : question.kept) { put_value(value, false, it, query); }
-  return outcome_of(query, it.sheet).rows.empty() && !question.cues.continues ? Verdict() : made;
+  return {};
 }
 
-Verdict sort_extremes(const Case& it) {
-  Verdict made{.formula = it.formula};
-  for (Query& query : made.formula.queries) {
-    if (query.limit > 0 && !query.order && !query.groups.empty() && !query.items.empty() &&
-        query.items.back().is_extreme()) {
-      query.order = query.items.back();
-      query.descends = query.order->function == Most;
+Verdict stale_value(const Case& it) {
+  Verdict made;
+  std::vector<Question::Kept> values = it.question.kept;
+  for (const Question::Kept& value : it.question.named) {
+    if (is_only_one_of_its_column(value, it.question)) { values.push_back(value); }
+  }
+  for (const Condition* const one : conditions_in(it.formula.queries)) {
+    const auto is_replaced = [&](const auto& value) { return is_stale(*one, value, it.question); };
+    if (it.question.cues.continues && it.formula.is_one_query() && made.doubts.empty() &&
+        std::ranges::any_of(values, is_replaced)) {
+      made.doubts.push_back(say("table_name_guessed", one->text()));
     }
   }
   return made;
+}
+
+Verdict sort_extremes(const Case& it) {
+  Formula formula = it.formula;
+  Query& query = formula.queries[0];
+  if (!it.question.is_last_try || query.limit == 0 || query.order || query.groups.empty() ||
+      query.items.empty() || !query.items.back().is_extreme()) {
+    return {};
+  }
+  query.order = query.items.back();
+  query.descends = query.order->function == Most;
+  return {.formula = formula};
 }
 
 Verdict only_spending(const Case& it) {
@@ -93,13 +109,16 @@ Verdict only_spending(const Case& it) {
       it.sheet.columns, [&](const Column& one) { return one.is_spending && &one != spending; });
   Verdict made{.formula = it.formula};
   std::vector<Query>& queries = made.formula.queries;
-  for (Query& query : queries) {  // it has no negative values
-    std::erase_if(query.where, [&](const std::vector<Condition>& list) {
-      return list.size() == 1 && list[0].column == spending && list[0].inner.empty() &&
-             list[0].test == Condition::Test::Below && list[0].number == 0;
-    });
+  for (Condition* const one : conditions_in(queries)) {  // it has no negative values
+    if (one->column == spending && one->inner.empty() && one->test == Condition::Test::Below &&
+        one->number == 0) {
+      one->test = Condition::Test::Above;
+    }
   }
-  if (income == it.sheet.columns.end() || queries[0].items.size() != 1) { return made; }
+  if (income == it.sheet.columns.end() || queries[0].items.size() != 1 ||
+      queries.back().items.size() != 1) {
+    return made;
+  }
   const std::vector<Item> sides{{Sum, spending}, {Sum, &*income}};
   const bool adds_sums =
       it.formula.steps == "qq+" && queries[0].where == queries[1].where &&
@@ -132,7 +151,7 @@ Verdict add_up_list(const Case& it) {
     return {};
   }
   query.items[0].function = Sum;
-  return made;
+  return as_other_reading(made.formula);
 }
 
 Verdict count_pieces(const Case& it) {
@@ -196,8 +215,9 @@ Verdict needless_factor(const Case& it) {
   }
   for (const Column& whole : it.sheet.columns) {
     for (const Column& count : it.sheet.columns) {
-      if (&whole != &count && joins(*items.back().column, whole, '*', count) &&
-          grows_with(whole, count) && !is_named_in(it.question.own, count.name.text())) {
+      if (&whole != &count && whole.kind == Column::Kind::Number && count.kind == whole.kind &&
+          joins(*items.back().column, whole, '*', count) && grows_with(whole, count) &&
+          !is_named_in(it.question.own, count.name.text())) {
         return {.doubts = {say("table_name_guessed", count.name)}};
       }
     }

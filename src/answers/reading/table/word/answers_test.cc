@@ -112,6 +112,10 @@ TEST(TablePrices, OtherSumsAndMeansStay) {
                    "SELECT SUM(price)" + leeks),
             "84.77")
       << "the price grows with the litres";
+  EXPECT_EQ(
+      priced(head + "Leek,2,2.40\nKale,1,3.10\nLeek,10,3.50\n", words, "SELECT SUM(price)" + leeks),
+      "5.9 or 39.8")
+      << "a receipt may have either";
 }
 
 TEST(TableQuestion, CodeMendsWhatTheModelKeepsGettingWrong) {
@@ -121,16 +125,21 @@ TEST(TableQuestion, CodeMendsWhatTheModelKeepsGettingWrong) {
     Question question(asked, {}, sheet, {.calculates = true});
     question.is_last_try = is_last;
     const Verdict verdict = review(question, query);
-    return verdict.fault.empty() ? verdict.outcome.lines.at(0).at(0).plain : "none";
+    if (!verdict.fault.empty()) { return std::string("none"); }
+    return verdict.outcome.lines.at(0).at(0).plain + (verdict.doubts.empty() ? "" : "?");
   };
   const std::string sum = R"(SELECT SUM("amount") FROM t)";
   const std::string lamps = R"( WHERE "product" = 'Lamp';)";
-  EXPECT_EQ(last_try("How much came in March?", sum + ";"), "75.25");
+  EXPECT_EQ(last_try("How much came in March?", sum + ";"), "75.25?");
+  EXPECT_EQ(last_try("How much came in March and April?", sum + ";"), "none");
   EXPECT_EQ(last_try("How much came in March?", sum + ";", false), "none");
   EXPECT_EQ(last_try("How much did not come in March?", sum + ";"), "none");
-  EXPECT_EQ(last_try("How much did chairs bring?", sum + lamps), "1200.6");
+  EXPECT_EQ(last_try("How much did chairs bring?", sum + lamps), "1200.6?");
   EXPECT_EQ(last_try("How many dollars did lamps bring?", R"(SELECT "amount" FROM t)" + lamps),
-            "75.25");
+            "75.25?");
+  EXPECT_EQ(last_try("Who had the smallest order?",
+                     R"(SELECT "region", MIN("amount") FROM t GROUP BY "region" LIMIT 1;)"),
+            "USA");
   EXPECT_EQ(last_try("List the amounts of lamps.", R"(SELECT "amount" FROM t)" + lamps), "30");
 }
 
@@ -139,13 +148,15 @@ TEST(TableQuestion, AFollowUpReplacesTheValueThatTheModelHasCopied) {
       sheet_from({document::test::named("a.csv", document::test::table_of(kOrders, ','))});
   const auto result = [&](std::string_view asked, const std::string& where) {
     const std::vector<Turn> chat{{"What did lamps bring?", "$75.25"}};
-    return review(Question(asked, chat, sheet, {.refers_back = true, .continues = true}),
-                  R"(SELECT SUM("amount") FROM t WHERE "product" )" + where + ";")
-        .outcome.lines.at(0)[0]
-        .plain;
+    Question question(asked, chat, sheet, {.refers_back = true, .continues = true});
+    question.is_last_try = true;
+    const Verdict verdict =
+        review(question, R"(SELECT SUM("amount") FROM t WHERE "product" )" + where + ";");
+    return verdict.outcome.lines.at(0)[0].plain + (verdict.doubts.empty() ? "" : "?");
   };
   EXPECT_EQ(result("And chairs?", "= 'Lamp'"), "1200.6");
-  EXPECT_EQ(result("And chairs?", "IN ('Lamp', 'Chair')"), "1200.6");
+  EXPECT_EQ(result("And chairs?", "IN ('Lamp', 'Chair')"), "1275.85?");
+  EXPECT_EQ(result("And seats in the USA?", R"(= 'Chair' AND "region" = 'USA')"), "0.1?");
   EXPECT_EQ(result("And lamps and chairs?", "IN ('Lamp', 'Chair')"), "1275.85");
   EXPECT_EQ(result("And without chairs?", "<> 'Chair'"), "75.25");
 }
@@ -188,12 +199,7 @@ TEST(TableQuestion, OneNumberIsNeitherAListNorTheFirstGroup) {
   EXPECT_TRUE(advice("How much did lamps bring?", lamps).contains("SUM()"));
   EXPECT_EQ(advice("List the amounts for lamps.", lamps), "");
   const std::string each = R"("region", MAX("amount") FROM t GROUP BY "region")";
-  EXPECT_EQ(judged(kOrders, "Who had the smallest order?",
-                   R"(SELECT "region", MIN("amount") FROM t GROUP BY "region" LIMIT 1;)")
-                .substr(0, 9),
-            "USA $0.10");
-  EXPECT_EQ(advice("Who sold most?", R"("region", SUM("amount") FROM t GROUP BY "region" LIMIT 1)"),
-            "LIMIT needs ORDER BY.");
+  EXPECT_EQ(advice("Who had the largest order?", each + " LIMIT 1"), "LIMIT needs ORDER BY.");
   EXPECT_EQ(advice("What was the largest order of each?", each + " LIMIT 5"), "");
 
   const Verdict listed = review(Question("", {}, sheet), "SELECT " + lamps + ";");
@@ -224,6 +230,7 @@ TEST(TableQuestion, IncomeIsNotAddedToSpending) {
   EXPECT_EQ(result("SUM(spending) + SUM(income) FROM t", true), 9);
   EXPECT_EQ(result("MAX(spending + income) FROM t", true), 4);
   EXPECT_EQ(result("SUM(spending) FROM t WHERE spending < 0", true), 9);
+  EXPECT_EQ(result("COUNT(*) FROM t WHERE spending < 0", true), 3);
   EXPECT_EQ(result("SUM(spending) + SUM(income) FROM t", false), 59);
   EXPECT_EQ(result("SUM(income) - SUM(spending) FROM t", true), 41);
 }
