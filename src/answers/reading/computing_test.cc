@@ -65,6 +65,33 @@ TEST(Computing, ALoneDeviceWritesTheSecondQueryItself) {
   EXPECT_TRUE(notes("NONE").ends_with("Check the calculation."));
 }
 
+TEST(Computing, AListOfAllGroupsContradictsTheFirstQueryOnlyByItsWinner) {
+  const auto has_two = [](const std::string& measure) {
+    ReadingRun run(plan_on_table("South,8\nEast,10\n"), "Which region has the most?", 1);
+    int asked = 0;
+    run.play([&](const Seen&) {
+      return Reply{++asked == 2 ? "SELECT region, " + measure + "(amount) FROM t GROUP BY region;"
+                                : "SELECT region FROM t ORDER BY amount DESC LIMIT 1;"};
+    });
+    return !run.report().other_result.empty();
+  };
+  EXPECT_FALSE(has_two("MAX"));
+  EXPECT_TRUE(has_two("SUM"));
+}
+
+TEST(Computing, AsksForTheMeaningOfPricesAndCountsTheirPieces) {
+  Plan plan = plan_on_table();
+  plan.documents = std::make_shared<const Documents>(Documents{{document::test::named(
+      "list.csv", document::test::table_of("what,n,each\nNail,3,0.50\nSaw,1,20\nGlue,7,2\n"))}});
+  ReadingRun run(plan, "What is the total cost?", 1);
+  const std::string answer = run.play([](const Seen& it) {
+    return Reply{it.has("CREATE TABLE") ? "SELECT SUM(each) FROM t;"
+                                        : "n = quantity\neach = price\n"};
+  });
+  EXPECT_TRUE(answer.starts_with("The result is 35.50.")) << answer;
+  EXPECT_TRUE(run.notes().contains("which was: Sum of each")) << run.notes();
+}
+
 TEST(Computing, AsksOnceMoreIfAQueryLacksAValueOfTheQuestion) {
   ReadingRun run(plan_on_table(), "What is the total amount for North?", 1);
   const std::string answer = run.play([](const Seen& task) {
@@ -147,6 +174,7 @@ TEST(Computing, AQuestionThatStandsAloneGetsThePromptOfANewChat) {
   EXPECT_FALSE(sees_chat("What is the total amount in the North?").has("South sold"));
   EXPECT_FALSE(sees_chat("Wie hoch ist die Summe für North?").has("South sold"));
   EXPECT_TRUE(sees_chat("And in the North?").has("South sold"));
+  EXPECT_TRUE(sees_chat("How many units did she sell in May?").has("South sold"));
   EXPECT_FALSE(sees_chat("And in the North?").has("East sell"));
   EXPECT_TRUE(sees_chat("What is the difference between those two?").has("East sell"));
 }
