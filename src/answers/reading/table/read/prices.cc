@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "answers/reading/table/read/meanings.h"
+#include "base/mime.h"
 #include "base/text.h"
 
 namespace murmur::table {
