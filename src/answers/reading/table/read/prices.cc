@@ -134,7 +134,7 @@ void Prices::apply(std::string_view labels, Sheet& sheet) const {
   };
   const std::string counts{kQuantity, kHours};
   const std::size_t counting = labels.find_first_of(counts);
-  // Of two counts, such as "ordered" and "in stock", the question must choose.
+  // A table may have two counts, such as "ordered" and "in stock". Code then chooses neither.
   if (counting == labels.npos || counting != labels.find_last_of(counts)) { return; }
   const auto count = column(counting);
   for (std::size_t i = 0; i < labels.size() && count != sheet.columns.end(); ++i) {
