@@ -226,6 +226,16 @@ Verdict sum_of_readings(const Case& it) {
 }
 
 Verdict netted_sides(const Case& it) {
+  const auto sums = [&](bool is_income) {
+    return std::ranges::any_of(it.formula.queries, [&](const Query& query) {
+      const Column* const column = query.items.empty() ? nullptr : query.items[0].column;
+      return column != nullptr && query.items[0].function == Item::Function::Sum &&
+             column->is_spending && (column != it.sheet.spending()) == is_income;
+    });
+  };
+  if (it.question.cues.spending && it.formula.steps == "qq+" && sums(true) && sums(false)) {
+    return senseless(R"(Income is no spending. Use only "spending".)");
+  }
   const auto nets = [](const Sentence& note) {
     return note.coded() != nullptr && note.coded()->wording->code == "table_both_signs";
   };

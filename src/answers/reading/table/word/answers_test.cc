@@ -233,6 +233,14 @@ TEST(TableQuestion, IncomeIsNotAddedToSpending) {
   EXPECT_EQ(result("COUNT(*) FROM t WHERE spending < 0", true), 3);
   EXPECT_EQ(result("SUM(spending) + SUM(income) FROM t", false), 59);
   EXPECT_EQ(result("SUM(income) - SUM(spending) FROM t", true), 41);
+  const auto doubts = [&](bool spending) {
+    return review(Question("How much for tea and pay?", {}, sheet, {.spending = spending}),
+                  R"(SELECT (SELECT SUM(spending) FROM t WHERE "what" = 'tea') + )"
+                  R"((SELECT SUM(income) FROM t WHERE "what" = 'pay');)")
+        .advice.contains("Income is no spending");
+  };
+  EXPECT_TRUE(doubts(true));
+  EXPECT_FALSE(doubts(false));
 }
 
 TEST(TableQuestion, DoubtsWhatOnlyAnEarlierTurnNames) {
