@@ -179,10 +179,9 @@ Verdict count_pieces(const Case& it) {
       multiply(*query.order);
     }
   }
+  if (product.queries == it.formula.queries) { return {}; }
   Outcome outcome = outcome_of(product, it.sheet);
-  if (product.queries == it.formula.queries || difference_of(it.outcome, outcome).empty()) {
-    return {};
-  }
+  if (difference_of(it.outcome, outcome).empty()) { return {}; }
   if (is_sure) { return {.formula = product}; }
   return {.rival = {{.formula = product, .outcome = std::move(outcome)}}};
 }
