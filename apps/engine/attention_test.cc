@@ -33,14 +33,22 @@ std::span<Number> all(const ggml_tensor* it) {
 struct Shape {
   Size tokens, cells, heads, sharing, key_size, value_size;
   Size streams = 1;
+  ggml_type cache = GGML_TYPE_F16;
 };
+
+std::vector<float> cell_of(const ggml_tensor* cache, Size cell, Size head, Size stream) {
+  std::vector<float> numbers(static_cast<std::size_t>(cache->ne[0]));
+  ggml_get_type_traits(cache->type)
+      ->to_float(row<char>(cache, cell, head, stream).data(), numbers.data(), cache->ne[0]);
+  return numbers;
+}
 
 /// One layer's inputs, laid out as llama.cpp has them.
 struct Step {
   explicit Step(const Shape& it)
       : queries(by_heads(GGML_TYPE_F32, it.key_size, it.heads * it.sharing, it.tokens, it.streams)),
-        keys(by_heads(GGML_TYPE_F16, it.key_size, it.heads, it.cells, it.streams)),
-        values(by_heads(GGML_TYPE_F16, it.value_size, it.heads, it.cells, it.streams)),
+        keys(by_heads(it.cache, it.key_size, it.heads, it.cells, it.streams)),
+        values(by_heads(it.cache, it.value_size, it.heads, it.cells, it.streams)),
         mask(ggml_new_tensor_4d(context(), GGML_TYPE_F16, it.cells, it.tokens, 1, it.streams)) {}
 
   [[nodiscard]] ggml_context* context() const { return memory.get(); }
@@ -81,8 +89,8 @@ std::vector<double> in_doubles(const Step& step, Size token, Size head, Size str
             : ggml_fp16_to_fp32(row<ggml_fp16_t>(step.mask, token, 0, stream)[column]);
     if (std::isinf(bias)) { continue; }
     double score = 0;
-    for (std::size_t i = 0; const ggml_fp16_t it : row<ggml_fp16_t>(step.keys, cell, own, stream)) {
-      score += double{kScale} * query[i++] * ggml_fp16_to_fp32(it);
+    for (std::size_t i = 0; const float it : cell_of(step.keys, cell, own, stream)) {
+      score += double{kScale} * query[i++] * it;
     }
     scores.emplace_back(bias + (step.cap == 0 ? score : step.cap * std::tanh(score / step.cap)),
                         cell);
@@ -95,12 +103,33 @@ std::vector<double> in_doubles(const Step& step, Size token, Size head, Size str
   std::vector<double> result(static_cast<std::size_t>(step.values->ne[0]));
   for (const auto& [score, cell] : scores) {
     const double share = std::exp(score - highest) / weight;
-    for (std::size_t i = 0;
-         const ggml_fp16_t it : row<ggml_fp16_t>(step.values, cell, own, stream)) {
-      result[i++] += share * ggml_fp16_to_fp32(it);
+    for (std::size_t i = 0; const float it : cell_of(step.values, cell, own, stream)) {
+      result[i++] += share * it;
     }
   }
   return result;
+}
+
+/// Returns the share of a result's length that rounding to integers may change; 0 for floats. A
+/// rounded query and a rounded key give a score a deviation of 0.41 steps times the query's length.
+double error_of(const Shape& it, double sharpness) {
+  const bool has_bytes = it.cache == GGML_TYPE_Q8_0;
+  if (!has_bytes && (it.tokens <= 16 || ggml_cpu_has_neon() != 0)) { return 0; }
+  const double length = std::sqrt(static_cast<double>(it.key_size) / 3);
+  const double step = has_bytes ? 1.0 / 127 : length / 32700;
+  return (has_bytes ? 0.015 : 0.001) + (3 * 0.41 * step * kScale * sharpness * length);
+}
+
+bool is_near(const auto& right, std::span<float> found, double error) {
+  double squares = 0;
+  double faults = 0;
+  for (std::size_t i = 0; i < right.size(); ++i) {
+    const double fault = std::abs(right[i] - found[i]);
+    if (error == 0 && !(fault < 2e-4)) { return false; }
+    squares += right[i] * right[i];
+    faults += fault * fault;
+  }
+  return error == 0 || faults <= error * error * squares;
 }
 
 class Trial {
@@ -109,26 +138,29 @@ class Trial {
 
   /// Returns what is wrong; empty: nothing.
   std::string run() {
-    const Size size = one_of({48, 64, 64, 80, 128, 256, 512});
     const bool is_arm = ggml_cpu_has_neon() != 0;  // it leaves prompts and lone rows to ggml
+    const Size size = one_of({48, 64, 64, 80, 128, 256, 512});
+    const bool has_bytes = !is_arm && size % 64 == 0 && below(2) == 0;
     const Size tokens = one_of({1, 2, 3, 4, 7, 16, 17, 40, 63, is_arm ? 5 : 70, is_arm ? 33 : 130});
     const Shape shape{tokens,
                       tokens + (below(4) == 0 ? below(300'000 / size) : below(400)),
                       one_of({1, 2, 3}),
                       one_of({is_arm && tokens <= 16 ? 3 : 1, 2, 4, 7, 8}),
                       size,
-                      one_of({size, size, 16}),
-                      one_of({1, 1, 2})};
+                      one_of({size, size, has_bytes ? 64 : 16}),
+                      one_of({1, 1, 2}),
+                      has_bytes ? GGML_TYPE_Q8_0 : GGML_TYPE_F16};
     Step step(shape);
-    fill(step);
+    const auto sharpness = static_cast<float>(one_of({1, 8, has_bytes ? 3 : 60}));
+    fill(step, sharpness);
     const ggml_tensor* const result = step.computed(static_cast<int>(one_of({1, 2, 3, 16})));
-    const auto is_near = [](double a, double b) { return std::abs(a - b) < 2e-4; };
+    const double error = error_of(shape, sharpness);
     for (int i = 0; i < 24; ++i) {
       const Size token = i == 0 ? tokens - 1 : below(tokens);
       const Size head = i == 0 ? result->ne[1] - 1 : below(result->ne[1]);
       const Size stream = below(shape.streams);
-      if (!std::ranges::equal(in_doubles(step, token, head, stream),
-                              row<float>(result, head, token, stream), is_near)) {
+      if (!is_near(in_doubles(step, token, head, stream), row<float>(result, head, token, stream),
+                   error)) {
         return "it differs from the doubles";
       }
     }
@@ -137,7 +169,7 @@ class Trial {
     }
     if (shape.streams > 1 || step.mask == nullptr) { return ""; }
     // With one slot, llama.cpp lists the cells for every step.
-    if (!std::ranges::equal(all<float>(result), with_list(step, 0, tokens), is_near)) {
+    if (!is_near(all<float>(result), with_list(step, 0, tokens), error)) {
       return "a list of cells changes the result";
     }
     const Size token = below(tokens);
@@ -155,11 +187,13 @@ class Trial {
   float any() { return static_cast<float>(below(2001) - 1000) / 1000; }
 
   /// The mask has a window, cells of other slots, biases, and tokens that see nothing.
-  void fill(Step& step) {
-    const auto sharpness = static_cast<float>(one_of({1, 8, 60}));
+  void fill(Step& step, float sharpness) {
     for (float& it : all<float>(step.queries)) { it = sharpness * any(); }
     for (const ggml_tensor* const cache : {step.keys, step.values}) {
-      for (ggml_fp16_t& it : all<ggml_fp16_t>(cache)) { it = ggml_fp32_to_fp16(any()); }
+      std::vector<float> numbers(all<float>(cache).size());
+      std::ranges::generate(numbers, [&] { return any(); });
+      ggml_get_type_traits_cpu(cache->type)
+          ->from_float(numbers.data(), cache->data, std::ssize(numbers));
     }
     const auto [cells, tokens, one, streams] = step.mask->ne;
     const Size window = one_of({cells, cells, 1 + below(cells)});
@@ -173,9 +207,10 @@ class Trial {
         ++cell;
       }
     }
-    if (turn < cells) {  // what another slot has left there must not matter
-      std::ranges::fill(row<ggml_fp16_t>(step.keys, turn), ggml_fp32_to_fp16(NAN));
-      std::ranges::fill(row<ggml_fp16_t>(step.values, turn), ggml_fp32_to_fp16(NAN));
+    if (turn < cells) {  // what another slot has left there must not matter, even a NaN
+      for (const ggml_tensor* const cache : {step.keys, step.values}) {
+        std::fill_n(row<char>(cache, turn).data(), ggml_row_size(cache->type, cache->ne[0]), -1);
+      }
     }
     if (turn == cells && below(8) == 0) { step.mask = nullptr; }  // as in an encoder
     step.cap = static_cast<float>(one_of({0, 0, 0, 30}));

@@ -5,6 +5,7 @@
 #include <murmur_products.h>
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <vector>
@@ -17,6 +18,7 @@ namespace {
 constexpr std::size_t kProductWidth = 512;
 constexpr std::size_t kProductOutputs = 48;
 constexpr std::size_t kProductTokens = 70;  // a tile, a group of four, and two more
+constexpr std::size_t kLongPrompt = 275;    // more than the largest tile
 
 /// The first row has the largest numbers that a type can hold, which would show an overflow.
 std::vector<float> rows_of_numbers(std::size_t rows) {
@@ -87,45 +89,94 @@ class Matrix {
 };
 
 /// Returns what ggml's plain functions give.
-float product_by_ggml(ggml_type type, const float* weights, const float* token) {
+std::vector<float> products_by_ggml(ggml_type type, const float* weights, const float* tokens,
+                                    std::size_t count) {
   std::vector<float> row(kProductWidth);
   std::vector<float> inputs(kProductWidth);
   const ggml_type_traits_cpu& traits = *ggml_get_type_traits_cpu(type);
   ggml_quantize_chunk(type, weights, row.data(), 0, 1, kProductWidth, nullptr);
-  ggml_get_type_traits_cpu(traits.vec_dot_type)->from_float(token, inputs.data(), kProductWidth);
-  float product = 0;
-  traits.vec_dot(kProductWidth, &product, 0, row.data(), 0, inputs.data(), 0, 1);
-  return product;
+  std::vector<float> all(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    ggml_get_type_traits_cpu(traits.vec_dot_type)
+        ->from_float(tokens + (i * kProductWidth), inputs.data(), kProductWidth);
+    traits.vec_dot(kProductWidth, &all[i], 0, row.data(), 0, inputs.data(), 0, 1);
+  }
+  return all;
+}
+
+/// With VNNI, a prompt rounds the weights in blocks of 256 to bytes. A weight then moves by up to
+/// 0.004. Those errors mostly cancel, and leave a deviation of 0.04, or 0.08 in Q3_K.
+double tolerance_of(ggml_type type, std::size_t tokens) {
+  const bool has_vnni = ggml_cpu_has_avx512_vnni() != 0 || ggml_cpu_has_avx_vnni() != 0;
+  return has_vnni && tokens > 16 && ggml_blck_size(type) == 256 ? 0.004 * kProductWidth : 0.02;
 }
 
 TEST(Products, TheyAreWhatGgmlGivesForEachAlone) {
-  const std::vector<float> rows = rows_of_numbers(kProductTokens);
+  const std::vector<float> rows = rows_of_numbers(kLongPrompt);
   const bool has_vnni = ggml_cpu_has_avx512_vnni() != 0 || ggml_cpu_has_avx_vnni() != 0;
   struct Case {
     ggml_type type;
     std::uint32_t outputs;
     bool are_prompts_ours;
   };
-  for (const auto& [type, outputs, are_prompts_ours] : {Case{GGML_TYPE_Q4_0, 40, !has_vnni},
+  for (const auto& [type, outputs, are_prompts_ours] : {Case{GGML_TYPE_Q4_0, 40, true},
+                                                        {GGML_TYPE_Q3_K, 48, true},
                                                         {GGML_TYPE_Q4_K, 48, true},
                                                         {GGML_TYPE_Q5_K, 48, true},
                                                         {GGML_TYPE_Q6_K, 48, true},
                                                         {GGML_TYPE_Q6_K, 41, false},
-                                                        {GGML_TYPE_Q8_0, 40, false}}) {
-    for (const std::size_t tokens : {std::size_t{7}, kProductTokens}) {
+                                                        {GGML_TYPE_IQ4_XS, 48, has_vnni},
+                                                        {GGML_TYPE_Q8_0, 40, has_vnni}}) {
+    for (const std::size_t tokens : {std::size_t{3}, std::size_t{7}, kProductTokens, kLongPrompt}) {
       SCOPED_TRACE(ggml_type_name(type));
       products::has_run = false;
       const std::vector<float> all = Matrix(type, outputs).times(rows.data(), tokens);
-      const bool is_ours = tokens < kProductTokens || are_prompts_ours;
+      const bool is_ours = are_prompts_ours || (tokens <= 16 && type != GGML_TYPE_IQ4_XS);
       EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0 && is_ours);
       EXPECT_GT(all[0], 400);
-      for (std::size_t i = 0; i < all.size(); ++i) {
-        ASSERT_NEAR(all[i],
-                    product_by_ggml(type, &rows[i % outputs * kProductWidth],
-                                    &rows[i / outputs * kProductWidth]),
-                    0.02);
+      double squares = 0;
+      for (std::size_t output = 0; output < outputs; ++output) {
+        const std::vector<float> right =
+            products_by_ggml(type, &rows[output * kProductWidth], rows.data(), tokens);
+        for (std::size_t i = 0; i < tokens; ++i) {
+          const double error = all[(i * outputs) + output] - right[i];
+          ASSERT_LT(std::abs(error), tolerance_of(type, tokens));
+          squares += error * error;
+        }
       }
+      EXPECT_LT(std::sqrt(squares / static_cast<double>(all.size())), 0.1);
     }
+  }
+}
+
+TEST(Products, APromptGivesTheSameBitsWhereverItsStepsEnd) {
+  if (ggml_cpu_has_avx2() == 0) { GTEST_SKIP() << "it needs AVX2"; }
+  const std::vector<float> tokens = rows_of_numbers(kLongPrompt);
+  for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q6_K}) {
+    const Matrix weights(type, kProductOutputs);
+    const auto all = weights.times(tokens.data(), kLongPrompt);
+    const auto last = weights.times(&tokens[(kLongPrompt - 17) * kProductWidth], 17);
+    EXPECT_TRUE(std::equal(last.rbegin(), last.rend(), all.rbegin())) << ggml_type_name(type);
+  }
+}
+
+TEST(Products, ARotationIsTheProductWithAHadamardMatrix) {
+  for (const unsigned width : {64U, 128U}) {
+    const ggml_context_ptr step(ggml_init({1U << 20U, nullptr, false}));
+    ggml_tensor* const matrix = ggml_new_tensor_2d(step.get(), GGML_TYPE_F32, width, width);
+    for (unsigned i = 0; i < width * width; ++i) {
+      const float sign = std::popcount((i / width) & (i % width)) % 2 == 0 ? 1 : -1;
+      ggml_get_data_f32(matrix)[i] = sign / std::sqrt(static_cast<float>(width));
+    }
+    ggml_tensor* const rows = ggml_new_tensor_2d(step.get(), GGML_TYPE_F32, width, 5);
+    std::copy_n(&rows_of_numbers(3)[kProductWidth], 5 * width, ggml_get_data_f32(rows));
+    ggml_tensor* const result = ggml_mul_mat(step.get(), matrix, rows);
+    ggml_mul_mat_set_hint(result, GGML_HINT_SRC0_IS_HADAMARD);
+    products::has_run = false;
+    const std::vector<float> own = computed(step.get(), result, 2, false);
+    EXPECT_EQ(products::has_run, ggml_cpu_has_avx2() != 0);
+    const std::vector<float> right = computed(step.get(), result, 1, true);
+    for (std::size_t i = 0; i < own.size(); ++i) { ASSERT_NEAR(own[i], right[i], 1e-5); }
   }
 }
 
@@ -144,7 +195,9 @@ TEST(Products, EachTokenGetsTheProductsOfItsOwnExperts) {
       for (std::size_t i = 0; i < all.size(); ++i) {
         const float* const own = &dense[(i / 16 * inputs / 2 * kProductOutputs) + (i % 16)];
         const std::ptrdiff_t expert = choices[i / 16];
-        ASSERT_NEAR(all[i], expert < 0 ? 0 : own[16 * expert], 0.02) << ggml_type_name(type);
+        // The second expert has so few tokens that its weights stay exact.
+        const double tolerance = expert == 1 ? tolerance_of(type, kProductTokens) : 0.02;
+        ASSERT_NEAR(all[i], expert < 0 ? 0 : own[16 * expert], tolerance) << ggml_type_name(type);
       }
       const auto one = experts.times(rows.data(), 1, choices.data(), inputs);
       const auto few = experts.times(rows.data(), 7, choices.data(), inputs);
@@ -156,9 +209,9 @@ TEST(Products, EachTokenGetsTheProductsOfItsOwnExperts) {
 TEST(Products, AStepOfAFewTokensGivesTheSameBitsAtAnySize) {
   if (ggml_cpu_has_avx2() == 0) { GTEST_SKIP() << "it needs AVX2"; }
   const std::vector<float> tokens = rows_of_numbers(16);
-  for (const ggml_type type :
-       {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_0, GGML_TYPE_Q5_K, GGML_TYPE_Q6_K,
-        GGML_TYPE_Q8_0, GGML_TYPE_F32, GGML_TYPE_F16, GGML_TYPE_BF16}) {
+  for (const ggml_type type : {GGML_TYPE_Q4_0, GGML_TYPE_Q4_K, GGML_TYPE_Q5_0, GGML_TYPE_Q5_K,
+                               GGML_TYPE_Q6_K, GGML_TYPE_Q3_K, GGML_TYPE_IQ4_XS, GGML_TYPE_Q8_0,
+                               GGML_TYPE_F32, GGML_TYPE_F16, GGML_TYPE_BF16}) {
     for (const int outputs : {40, 41, 48}) {
       const Matrix weights(type, outputs);
       const std::vector<float> all = weights.times(tokens.data(), 16);

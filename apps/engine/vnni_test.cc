@@ -76,7 +76,7 @@ void in_groups(const ggml_compute_params* thread, ggml_tensor* op) {
   for (int i = 0; i < kOutputs / 8 * kWidth / QK4_0; ++i) {
     std::ranges::fill(groups[i].d, ggml_fp32_to_fp16(0.1F));
   }
-  multiply_repacked(thread, op);
+  multiply_in_runs<block_q4_0x8>(thread, *op);
 }
 
 void print(ggml_type type, auto multiply) {
@@ -108,6 +108,7 @@ void print(ggml_type type, auto multiply) {
 }  // namespace
 
 int main() {
+  print(GGML_TYPE_Q3_K, interleaved<block_q3_K>);
   print(GGML_TYPE_Q4_K, interleaved<block_q4_K>);
   print(GGML_TYPE_Q5_K, interleaved<block_q5_K>);
   print(GGML_TYPE_Q6_K, interleaved<block_q6_K>);

@@ -58,6 +58,8 @@ struct Architecture {
   bool has_large_state = false;
   bool has_experts = false;  ///< each guess reads further experts, so guesses gain little
   bool has_mtp = false;      ///< its makers publish a head for multi-token prediction
+  /// Its real weights lose nothing with an 8-bit cache, as docs/research/kernels.md has measured.
+  bool takes_byte_cache = false;
 
   /// Returns how many times as fast it writes with a poor and a good guesser on an equal device;
   /// zeros if that is not measured. See docs/research/writing.md.
@@ -71,7 +73,7 @@ inline constexpr auto kArchitectures = std::to_array<Architecture>({
     {"gemma3"},
     {.name = "gemma4", .has_mtp = true},
     {.name = "gemma4moe", .has_experts = true},  // its files say "gemma4"
-    {"granite"},
+    {.name = "granite", .takes_byte_cache = true},
     {.name = "lfm2", .is_recurrent = true},
     {.name = "lfm3", .is_recurrent = true},
     {"llama"},
@@ -85,7 +87,7 @@ inline constexpr auto kArchitectures = std::to_array<Architecture>({
      .has_large_state = true,
      .has_experts = true,
      .has_mtp = true},
-    {"smollm3"},
+    {.name = "smollm3", .takes_byte_cache = true},
 });
 
 /// Returns one without a name if it is not in the table.

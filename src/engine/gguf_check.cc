@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -240,6 +241,8 @@ class HeadParser {
     };
     summary_.bytes_per_token = summary_.layers * size_of(".attention.head_count_kv", heads) *
                                values_of_head(size_of(".embedding_length")) * 2;
+    summary_.head_size = std::gcd(size_of(".attention.key_length", summary_.width / heads),
+                                  size_of(".attention.value_length", summary_.width / heads));
     summary_.attention = heads * values_of_head(summary_.width);
     // Between a sixth and half of the layers then see the whole context.
     if (summary_.has_sliding_window) { summary_.attention /= 4; }

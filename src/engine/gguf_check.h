@@ -58,6 +58,7 @@ struct GgufSummary {
   std::uint64_t width = 0;          ///< of a projector: that of the models that it fits
   std::uint64_t state_bytes = 0;    ///< of one state-space layer, for each slot
   std::uint64_t attention = 0;      ///< of one layer, as in split::ModelPart
+  std::uint64_t head_size = 0;      ///< divides that of the keys and that of the values
   double share_of_experts = 1;      ///< that a token uses
   std::uint64_t layers_sharing = 0;  ///< the last ones, which use the cache of earlier layers
   bool has_sliding_window = false;  ///< some layers may then need less than `bytes_per_token` says

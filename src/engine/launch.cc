@@ -1,6 +1,7 @@
 #include "engine/launch.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <initializer_list>
 #include <string_view>
@@ -94,6 +95,19 @@ bool copies_weights(const EngineConfig& config, const GgufSummary& model,
   if (platform::has_arm_feature("DotProd") && shape_of(model).has_tied_output) { return false; }
   return config.stock_program.empty() && !config.memory_bytes &&
          2 * model.bytes < free_bytes.value_or(0);
+}
+
+/// An 8-bit cache is quicker only in Murmur's kernels for x86, which take heads in parts of 64. It
+/// needs flash attention, so it gives way to any choice of the owner's about either.
+bool has_byte_cache(const EngineConfig& config, const GgufSummary& model) {
+  const auto is_set = [](const char* name) { return !platform::variable(name).empty(); };
+  const bool has_owner_chosen =
+      passes_on(config, {"--cache-type-k", "-ctk", "--cache-type-v", "-ctv", "--flash-attn", "-fa"}) ||
+      std::ranges::any_of(
+          std::array{"LLAMA_ARG_CACHE_TYPE_K", "LLAMA_ARG_CACHE_TYPE_V", "LLAMA_ARG_FLASH_ATTN"}, is_set);
+  return architecture_of(model.architecture, model.share_of_experts < 1).takes_byte_cache &&
+         model.head_size % 64 == 0 && platform::has_avx2() && config.stock_program.empty() &&
+         !has_owner_chosen;
 }
 
 struct OwnedFlag {
@@ -254,6 +268,7 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.
     add({"--device", "none"});
+    if (has_byte_cache(config, model)) { add({"--cache-type-k", "q8_0", "--cache-type-v", "q8_0"}); }
     if (copies_weights(config, model, free_bytes)) {
       add({"--load-mode", "none"});
     } else if (must_stay_on_disk(config, model, free_bytes)) {

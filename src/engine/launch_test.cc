@@ -73,6 +73,23 @@ TEST(Launch, CopiesTheWeightsOnlyWhereMemoryIsPlentiful) {
   EXPECT_EQ(mode({.lent = {{"/a.sock", 3}}}, 9000), "absent");
 }
 
+TEST(Launch, GivesAnEightBitCacheOnlyToMeasuredFamiliesOnItsOwnKernels) {
+  const auto cache = [](const EngineConfig& config, const GgufSummary& model, bool on_gpu = false) {
+    return value_of(engine_arguments(config, model, "/s.sock", on_gpu), "--cache-type-v");
+  };
+  const GgufSummary granite{.architecture = "granite", .head_size = 64};
+  EXPECT_EQ(cache({}, granite), platform::has_avx2() ? "q8_0" : "absent");
+  EXPECT_EQ(cache({}, {.architecture = "gemma4", .head_size = 256}), "absent");
+  EXPECT_EQ(cache({}, {.architecture = "granite", .head_size = 80}), "absent");
+  EXPECT_EQ(cache({}, {.architecture = "granite", .head_size = 64, .share_of_experts = 0.2}),
+            "absent");
+  EXPECT_EQ(cache({}, granite, true), "absent");
+  EXPECT_EQ(cache({.lent = {{"/a.sock", 3}}}, granite), "absent");
+  EXPECT_EQ(cache({.stock_program = "/llama-server"}, granite), "absent");
+  EXPECT_EQ(cache({.extra_arguments = {"--flash-attn", "off"}}, granite), "absent");
+  EXPECT_EQ(cache({.extra_arguments = {"-ctk", "f16"}}, granite), "absent");
+}
+
 TEST(Launch, LeavesATableMappedThatArmsKernelsCopyAnyway) {
   const GgufSummary tied{.bytes = 1000, .tensors = {{"token_embd.weight"}}};
   EXPECT_EQ(value_of(engine_arguments({}, tied, "/s.sock", false, 9000), "--load-mode"),

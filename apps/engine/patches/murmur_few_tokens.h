@@ -1,6 +1,7 @@
-// Products for a step of a few tokens, with AVX2. Such a step waits for memory, so it costs little
-// more than one token. A token's results have the same bits in a step of any such size, and with
-// any number of threads. ggml includes this after its repack.h; it is C++17.
+// Products of Q8_0 and Q6_K as in their file with a few tokens, with AVX2. Such a step waits for
+// memory, so it costs little more than one token. A token's results have the same bits in a step of
+// any such size, and with any number of threads. ggml includes this after its repack.h; it is
+// C++17.
 #pragma once
 
 #include <murmur_products.h>
@@ -9,14 +10,6 @@
 
 namespace murmur::products {
 
-inline constexpr std::int64_t kFewTokens = 16;
-
-/// Gives each part the scale of its block.
-inline Floats scales_of(ggml_half first, ggml_half second) {
-  return from_halves(_mm_set1_epi16(static_cast<short>(first)),
-                     _mm_set1_epi16(static_cast<short>(second)));
-}
-
 /// The blocks of Q8_0 that fill a vector.
 struct Q8Blocks {
   block_q8_0 parts[kParts];
@@ -24,22 +17,22 @@ struct Q8Blocks {
   struct Unpacked {
     Ints bytes;
     Floats scales;
+    Words start;  ///< for add_signed()
   };
   Unpacked unpacked() const {
     const block_q8_0& second = parts[kParts - 1];
-    return {joined(load32(parts[0].qs), load32(second.qs)), scales_of(parts[0].d, second.d)};
+    const Ints bytes = joined(load32(parts[0].qs), load32(second.qs));
+    return {bytes, scales_of(parts[0].d, second.d), start_for(bytes)};
   }
 };
 
 template <int Tokens>
 inline void add_block(const Q8Blocks& block, const Q8Blocks::Unpacked* inputs, Floats* totals) {
   const Q8Blocks::Unpacked weights = block.unpacked();
-  const Ints sizes = MURMUR_WIDE(abs_epi8)(weights.bytes);
   for (int i = 0; i < Tokens; ++i) {
-    ByteSums sums;
-    sums.add(sizes, with_signs(inputs[i].bytes, weights.bytes));
-    totals[i] =
-        MURMUR_WIDE(fmadd_ps)(floats(sums.whole()), weights.scales * inputs[i].scales, totals[i]);
+    const Words sums =
+        add_signed(kHasVnni ? inputs[i].start : Words{}, weights.bytes, inputs[i].bytes);
+    totals[i] = fused(floats(sums), weights.scales * inputs[i].scales, totals[i]);
   }
 }
 
@@ -59,8 +52,10 @@ inline void add_block(const block_q6_K& block, const KInputs* inputs, Floats* to
     return _mm256_set_m128i(_mm_set1_epi16(static_cast<short>(0x0302 + (0x0404 * run))),
                             _mm_set1_epi16(static_cast<short>(0x0100 + (0x0404 * run))));
   };
-  Ints sums[Tokens];
-  for (int i = 0; i < Tokens; ++i) { sums[i] = MURMUR_WIDE(madd_epi16)(offsets, inputs[i].sums); }
+  Words sums[Tokens];
+  for (int i = 0; i < Tokens; ++i) {
+    sums[i] = Words(MURMUR_WIDE(madd_epi16)(offsets, inputs[i].sums));
+  }
 #pragma GCC unroll 2
   for (int half = 0; half < 2; ++half) {
     const __m256i top_bytes = load32(block.qh + (32 * half));
@@ -89,26 +84,13 @@ inline void add_block(const block_q6_K& block, const KInputs* inputs, Floats* to
 /// One thread's part in a product. All threads of the graph must create it.
 class FewTokens {
  public:
-  static bool fits(const ggml_tensor* op) {
-    return op->op == GGML_OP_MUL_MAT && ggml_nrows(op) <= kFewTokens && ggml_is_contiguous(op) &&
-           ggml_is_matrix(op->src[0]) && ggml_is_contiguous(op->src[0]) &&
-           op->src[1]->type == GGML_TYPE_F32;
-  }
-
   FewTokens(const ggml_compute_params* thread, ggml_tensor* op)
       : thread_(thread),
         op_(op),
-        product_{static_cast<std::size_t>(op->src[0]->ne[0]), static_cast<std::size_t>(op->ne[0]),
-                 static_cast<std::size_t>(ggml_nrows(op)), static_cast<float*>(op->data),
-                 static_cast<std::size_t>(op->ne[0])} {
+        product_(product_of(*op)) {
     has_run = true;
   }
 
-  void multiply(const block_q4_0x8* all) const {
-    by_groups(all, tile_of<block_q8_0>(GGML_TYPE_Q8_0, 32, [](const auto* row, std::size_t run) {
-                return inputs_at(row[run].qs, 8, _cvtsh_ss(row[run].d));
-              }));
-  }
   void multiply(const Q8Blocks* all) const {
     by_rows(all,
             tile_of<Q8Blocks>(GGML_TYPE_Q8_0, sizeof(Ints), [](const auto* row, std::size_t run) {
@@ -146,19 +128,6 @@ class FewTokens {
     return tile;
   }
 
-  template <class Block>
-  void by_groups(const Block* all, const std::vector<Inputs>& tile) const {
-    const auto weights = weights_in(all, product_.width);
-    share(thread_, passes_of(product_), [&](std::size_t pass) {
-      if (product_.tokens > 4) {
-        return multiply_pass(product_, pass, tile.data(), product_.tokens, weights);
-      }
-      with_constant(product_.tokens, [&](auto tokens) {
-        multiply_pass<decltype(tokens)::value>(product_, pass, tile.data(), tokens, weights);
-      });
-    });
-  }
-
   template <class Block, class Run>
   [[gnu::flatten]] void by_rows(const Block* all, const std::vector<Run>& tile) const {
     const std::size_t blocks = op_->src[0]->nb[1] / sizeof(Block);
@@ -172,7 +141,7 @@ class FewTokens {
             fetch_ahead<sizeof(Block)>(row + i);
             add_block<decltype(count)::value>(row[i], &tile[(i * tokens) + first], totals);
           }
-          const __m128 sums = sums_of_four(totals);
+          const Four sums = sums_of_four(totals);
           for (int i = 0; i < count; ++i) {
             product_.result[((first + i) * product_.stride) + output] = sums[i];
           }
@@ -186,17 +155,9 @@ class FewTokens {
   Product product_;
 };
 
-/// Returns false if ggml must compute this product of weights in groups of eight outputs.
-inline bool multiply_repacked(const ggml_compute_params* thread, ggml_tensor* op) {
-  const ggml_tensor& weights = *op->src[0];
-  if (!FewTokens::fits(op) || weights.type != GGML_TYPE_Q4_0) { return false; }
-  FewTokens(thread, op).multiply(static_cast<const block_q4_0x8*>(weights.data));
-  return true;
-}
-
-/// The same for any operation whose weights lie as in their file.
+/// Returns false if ggml must compute this product, whose weights lie as in their file.
 inline bool multiply_plain(const ggml_compute_params* thread, ggml_tensor* op) {
-  if (!FewTokens::fits(op) || ggml_get_op_params_i32(op, 1) != 0) { return false; }
+  if (!is_plain_product(*op) || ggml_nrows(op) > kFewTokens) { return false; }
   const ggml_tensor& weights = *op->src[0];
   if (weights.type == GGML_TYPE_Q8_0 && weights.ne[0] % sizeof(Ints) == 0) {
     FewTokens(thread, op).multiply(static_cast<const Q8Blocks*>(weights.data));

@@ -1,5 +1,6 @@
-// Products of weights in Q4_0 with many tokens, for processors that have AVX2 but no VNNI. They
-// are most of the time that a prompt takes. ggml includes this after its repack.h; it is C++17.
+// Products with weights in runs of 32, with AVX2: Q4_0 in any step, and with VNNI Q8_0 in prompts.
+// A token's results do not depend on the other tokens, or on the threads. ggml includes this after
+// its repack.h; it is C++17.
 //
 // Weights are unpacked once for up to 64 tokens. They stay unsigned, so their products need no
 // signs and can be added in 16 bits. Their offset is taken off through each token's sum.
@@ -8,9 +9,6 @@
 #include <murmur_vectors.h>
 
 #ifdef MURMUR_AVX2
-#if !defined(__AVX512VNNI__) && !defined(__AVXVNNI__)
-#define MURMUR_PRODUCTS
-#endif
 
 #include <algorithm>
 #include <cstddef>
@@ -57,6 +55,10 @@ struct Product {
   std::size_t tokens;
   float* result;
   std::size_t stride;  ///< from one token's results to the next one's
+
+  Product from(std::size_t token) const {
+    return {width, outputs, tokens - token, result + (token * stride), stride};
+  }
 };
 
 inline constexpr std::size_t kTile = 64;
@@ -96,27 +98,6 @@ template <std::size_t Room = kTile, class Count, class GetWeights>
   }
 }
 
-/// A token's result does not depend on the other tokens, or on their number.
-template <class GetInputs, class GetWeights>
-void multiply(const Product& product, GetInputs inputs_of, GetWeights weights_of) {
-  has_run = true;
-  const std::size_t runs = product.width / QK4_0;
-  std::vector<Inputs> tile;
-  tile.reserve(runs * std::min(kTile, product.tokens));
-  for (std::size_t first = 0; first < product.tokens; first += kTile) {
-    const std::size_t tokens = std::min(kTile, product.tokens - first);
-    tile.clear();
-    for (std::size_t run = 0; run < runs; ++run) {
-      for (std::size_t i = 0; i < tokens; ++i) { tile.push_back(inputs_of(first + i, run)); }
-    }
-    Product rest = product;
-    rest.result += first * product.stride;
-    for (std::size_t pass = 0; pass < passes_of(product); ++pass) {
-      multiply_pass(rest, pass, tile.data(), tokens, weights_of);
-    }
-  }
-}
-
 inline auto weights_in(const block_q4_0x8* all, std::size_t width) {
   return [all, blocks = width / QK4_0](std::size_t group, std::size_t other, std::size_t run) {
     const block_q4_0x8& first = all[(group * blocks) + run];
@@ -138,13 +119,115 @@ inline auto weights_in(const block_q4_0x8* all, std::size_t width) {
   };
 }
 
-inline void compute(const Product& product, const block_q4_0x8* all, const block_q8_0x4* tokens) {
-  const std::size_t blocks = product.width / QK4_0;
-  const auto inputs_of = [&](std::size_t token, std::size_t run) {
-    const block_q8_0x4& block = tokens[(token / 4 * blocks) + run];
-    return inputs_at(block.qs + (token % 4 * 8), 32, _cvtsh_ss(block.d[token % 4]));
+/// Gives each lane its own block of Q8_0. The bytes stay signed.
+template <class GetBlock>
+[[gnu::always_inline]] inline Weights side_by_side(GetBlock block_of) {
+  Weights weights;
+#pragma GCC unroll 2
+  for (int half = 0; half < 2; ++half) {
+    const auto two = [&](std::size_t lane) {
+      return _mm256_set_m128i(load16(block_of(lane + 4)->qs + (16 * half)),
+                              load16(block_of(lane)->qs + (16 * half)));
+    };
+    Floats four[4];
+#pragma GCC unroll 4
+    for (int i = 0; i < 4; ++i) { four[i] = Floats(joined(two(i), two((i + 8) % kLanes))); }
+    transpose_fours(four);
+    for (int i = 0; i < 4; ++i) { weights.quads[(4 * half) + i] = Ints(four[i]); }
+  }
+  const auto scales = [&](std::size_t lane) {
+    const auto of = [&](int i) { return static_cast<short>(block_of(lane + i)->d); };
+    return _mm_setr_epi16(of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7));
   };
-  multiply(product, inputs_of, weights_in(all, product.width));
+  weights.scale = from_halves(scales(0), scales(8 % kLanes));
+  weights.offset = Floats{};
+  return weights;
+}
+
+/// These weights lie as in their file. Their bytes are too large for sums of 16 bits.
+inline auto weights_in(const block_q8_0* all, std::size_t width) {
+  return [all, blocks = width / QK8_0](std::size_t group, std::size_t other, std::size_t run) {
+    const auto block_of = [&](std::size_t lane) {
+      return all + ((((lane < 8 ? group : other) * 8) + (lane % 8)) * blocks) + run;
+    };
+    Weights weights = side_by_side(block_of);
+    for (Ints& quad : weights.quads) { quad ^= MURMUR_WIDE(set1_epi8)(-128); }
+    for (std::size_t lane = 0; lane < kLanes; ++lane) { fetch<1>(block_of(lane) + (8 * blocks)); }
+    weights.offset = weights.scale * 128;
+    return weights;
+  };
+}
+
+/// Multiplies an expert with the tokens that ggml has gathered and rounded.
+inline void compute(const Product& product, const block_q4_0x8* all, const block_q8_0x4* tokens) {
+  has_run = true;
+  const std::size_t runs = product.width / QK4_0;
+  std::vector<Inputs> tile;
+  for (std::size_t first = 0; first < product.tokens; first += kTile) {
+    const std::size_t count = std::min(kTile, product.tokens - first);
+    tile.clear();
+    for (std::size_t run = 0; run < runs; ++run) {
+      for (std::size_t token = first; token < first + count; ++token) {
+        const block_q8_0x4& block = tokens[(token / 4 * runs) + run];
+        tile.push_back(inputs_at(block.qs + (token % 4 * 8), 32, _cvtsh_ss(block.d[token % 4])));
+      }
+    }
+    for (std::size_t pass = 0; pass < passes_of(product); ++pass) {
+      multiply_pass(product.from(first), pass, tile.data(), count, weights_in(all, product.width));
+    }
+  }
+}
+
+inline bool is_plain_product(const ggml_tensor& op) {
+  return op.op == GGML_OP_MUL_MAT && ggml_get_op_params_i32(&op, 1) == 0 &&
+         ggml_is_contiguous(&op) && ggml_is_matrix(op.src[0]) && ggml_is_contiguous(op.src[0]) &&
+         op.src[1]->type == GGML_TYPE_F32;
+}
+inline Product product_of(const ggml_tensor& op) {
+  const std::size_t outputs = op.ne[0];
+  return {std::size_t(op.src[0]->ne[0]), outputs, std::size_t(ggml_nrows(&op)),
+          static_cast<float*>(op.data), outputs};
+}
+
+/// Returns the scratch memory for multiply_in_runs().
+inline std::size_t bytes_of_runs(const ggml_tensor& op) {
+  return ggml_nelements(op.src[1]) / QK8_0 * sizeof(Inputs);
+}
+
+/// All threads of the graph must call this.
+template <class Block>
+void multiply_in_runs(const ggml_compute_params* thread, const ggml_tensor& op) {
+  has_run = true;
+  const Product product = product_of(op);
+  const std::size_t runs = product.width / QK8_0;
+  const auto tokens_from = [&](std::size_t first) {
+    return std::min(kTile, product.tokens - first);
+  };
+  // In each tile, the first run of every token comes first, then the second, and so on.
+  auto* const inputs = static_cast<Inputs*>(thread->wdata);
+  std::vector<block_q8_0> blocks(runs);
+  for (auto [token, end] = part_of(thread, product.tokens); token < end; ++token) {
+    ggml_get_type_traits_cpu(GGML_TYPE_Q8_0)
+        ->from_float(row_at(*op.src[1], token), blocks.data(), product.width);
+    const std::size_t first = token / kTile * kTile;
+    for (std::size_t run = 0; run < runs; ++run) {
+      inputs[(first * runs) + (run * tokens_from(first)) + (token - first)] =
+          inputs_at(blocks[run].qs, 8, _cvtsh_ss(blocks[run].d));
+    }
+  }
+  meet(thread);
+  const auto weights = weights_in(static_cast<const Block*>(op.src[0]->data), product.width);
+  const std::size_t passes = passes_of(product);
+  share(thread, parts(product.tokens, kTile) * passes, [&](std::size_t i) {
+    const std::size_t first = i / passes * kTile;
+    if (product.tokens > 4) {
+      return multiply_pass(product.from(first), i % passes, inputs + (first * runs),
+                           tokens_from(first), weights);
+    }
+    with_constant(product.tokens, [&](auto tokens) {
+      multiply_pass<decltype(tokens)::value>(product, i, inputs, tokens, weights);
+    });
+  });
 }
 
 }  // namespace murmur::products

@@ -10,6 +10,21 @@
 
 namespace murmur::products {
 
+using Size = std::int64_t;
+
+/// Up to this size of a step, a token's results have the same bits as if it were alone.
+inline constexpr Size kFewTokens = 16;
+
+/// Returns how many parts of this size hold `count` things.
+constexpr Size parts(Size count, Size size) { return (count + size - 1) / size; }
+constexpr Size up(Size count, Size size) { return parts(count, size) * size; }
+
+/// Returns the operation's scratch memory. It needs 64 bytes more than it uses.
+template <class Thing>
+Thing* scratch_of(const ggml_compute_params* thread) {
+  return reinterpret_cast<Thing*>(up(reinterpret_cast<std::intptr_t>(thread->wdata), 64));
+}
+
 /// Calls `use` with a number from 1 to 4 as a constant, so that its sums can stay in registers.
 template <class Use>
 void with_constant(std::size_t count, Use use) {
@@ -45,13 +60,22 @@ inline void meet(const ggml_compute_params* thread) {
 /// A quicker core takes more of the parts. They shrink, so that all threads end together.
 template <class Work>
 void share(const ggml_compute_params* thread, std::size_t count, Work work) {
-  const std::size_t parts = 6 * thread->nth;
+  const std::size_t all = 6 * thread->nth;
   const auto start_of = [&](std::size_t part) {
-    return count - (count * (parts - part) * (parts - part) / (parts * parts));
+    return count - (count * (all - part) * (all - part) / (all * all));
   };
-  for (std::size_t part = thread->ith; part < parts;
+  for (std::size_t part = thread->ith; part < all;
        part = ggml_threadpool_chunk_add(thread->threadpool, 1)) {
     for (std::size_t i = start_of(part), end = start_of(part + 1); i < end; ++i) { work(i); }
+  }
+}
+
+/// The same for tasks that are few and unequal. The threads take one at a time, the last first.
+template <class Work>
+void take_turns(const ggml_compute_params* thread, Size count, Work work) {
+  for (Size turn = thread->ith; turn < count;
+       turn = ggml_threadpool_chunk_add(thread->threadpool, 1)) {
+    work(count - 1 - turn);
   }
 }
 
