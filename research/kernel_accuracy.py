@@ -4,7 +4,8 @@
     research/kernel_accuracy.py OTHER_BUILD MODEL.gguf... --texts en=EN.txt de=DE.txt --out FILE
 
 Each build needs `cmake --build BUILD --target murmur llama-perplexity`. A text needs 16,000 tokens.
-The same command resumes. docs/research/kernels.md has the method.
+The facts are hidden in the first text. The same command resumes.
+docs/research/kernels.md has the method.
 """
 
 import argparse
@@ -25,8 +26,8 @@ from testbed.waiting import LabError
 TOKENS = 8000
 FACTS = 40
 WORDINGS = {
-    "en": ("The code for room {} is {}.", "What is the code for room {}? Give only the number."),
-    "de": ("Der Code für Raum {} ist {}.", "Wie lautet der Code für Raum {}? Nenne nur die Zahl."),
+    "en": ("The code for room {} is {}.", "What is the code for room {}?"),
+    "de": ("Der Code für Raum {} ist {}.", "Wie lautet der Code für Raum {}?"),
 }
 
 
@@ -42,17 +43,17 @@ def with_facts(node: Api, text: str, language: str, codes: dict[int, int]) -> st
 
 
 def find_facts(node: Api, text: str, language: str) -> Json:
-    chance = random.Random(0)
+    chance = random.Random(1)
     codes = {it: chance.randrange(1000, 10_000) for it in chance.sample(range(100, 1000), FACTS)}
     system = {"role": "system", "content": with_facts(node, text, language, codes)}
     answers = []
     for room in codes:
         question = {"role": "user", "content": WORDINGS[language][1].format(room)}
         body = {"model": "local", "messages": [system, question], "temperature": 0}
-        body |= {"max_tokens": 24, "reasoning_effort": "none"}
+        body |= {"max_tokens": 28, "reasoning_effort": "none"}
         answers.append(node.json("/v1/chat/completions", body)["choices"][0]["message"]["content"])
     found = [str(code) in it for code, it in zip(codes.values(), answers, strict=True)]
-    return {"found": sum(found), "answers": answers}
+    return {"result": sum(found), "answers": answers}
 
 
 def cache_of(node_id: int) -> list[str]:
@@ -61,9 +62,9 @@ def cache_of(node_id: int) -> list[str]:
     return " ".join(re.findall(r"--cache-type-[kv] \S+", words)).split()
 
 
-def perplexity(build: pathlib.Path, model: pathlib.Path, text: str, flags: list[str]) -> float:
+def perplexity(model: pathlib.Path, text: str, flags: list[str]) -> float:
     """It scores the second half of the first TOKENS tokens."""
-    words = [build / "bin" / "llama-perplexity", "-m", model, "-f", text, *flags]
+    words = [program.MURMUR.with_name("llama-perplexity"), "-m", model, "-f", text, *flags]
     words += ["-c", TOKENS, "--chunks", 1, "-b", 256, "-ub", 256]
     printed = subprocess.run(list(map(str, words)), capture_output=True, text=True, check=False)
     if not (found := re.search(r"PPL = ([\d.]+)", printed.stdout + printed.stderr)):
@@ -71,14 +72,15 @@ def perplexity(build: pathlib.Path, model: pathlib.Path, text: str, flags: list[
     return float(found[1])
 
 
-def measure(build: pathlib.Path, model: pathlib.Path, language: str, text: str, threads: str) -> Json:
-    program.MURMUR = build / "bin" / "murmur"
+def measure(model: pathlib.Path, text: list[str], work: str, threads: str) -> Json:
+    language, file = text
     flags = ["--model", model, "--gpu", "off", "--ctx", TOKENS + 512, "--threads", threads]
     with start_node(["serve", *flags]) as node:
         cache = cache_of(node.process.pid)
-        facts = find_facts(node, pathlib.Path(text).read_text(encoding="utf-8"), language)
-    score = perplexity(build, model, text, [*cache, "--threads", threads])
-    return {"cache": cache, "perplexity": score} | facts
+        if work == "facts":
+            whole = pathlib.Path(file).read_text(encoding="utf-8")
+            return {"cache": cache} | find_facts(node, whole, language)
+    return {"cache": cache, "result": perplexity(model, file, [*cache, "--threads", threads])}
 
 
 def main() -> None:
@@ -92,24 +94,21 @@ def main() -> None:
     add("--out", type=pathlib.Path, required=True, help="the file of raw results")
     add("--threads", default="2", help="default: 2")
     args = parser.parse_args()
-    builds = {"other": args.other, "this": program.BUILD}
+    builds = {"this": program.BUILD, "other": args.other}
+    texts = [it.split("=", 1) for it in args.texts]
+    works = [(texts[0], "facts"), *((it, "perplexity") for it in texts)]
     rows = []
-    for model, (language, text) in itertools.product(
-        args.models, [it.split("=", 1) for it in args.texts]
-    ):
-        trials = {f"{model.stem}/{language}/{name}": it for name, it in builds.items()}
+    for model, (text, work) in itertools.product(args.models, works):
+        trials = {f"{model.stem}/{text[0]}/{work}/{name}": it for name, it in builds.items()}
         for trial, build in trials.items():
             if trial not in finished_in(args.out):
                 say(trial)
-                result = measure(build, model, language, text, args.threads)
-                append(args.out, {"trial": trial} | result)
-        other, own = map({it["trial"]: it for it in read_records(args.out)}.get, trials)
-        if other and own:
-            scores = f"{other['perplexity']:.3f}, {own['perplexity']:.3f}"
-            change = f"{own['perplexity'] / other['perplexity'] - 1:+.2%}"
-            rows.append([model.stem, language, scores, change, f"{other['found']}, {own['found']}"])
-    heads = ["perplexity: other, this", "change", f"of {FACTS} facts: other, this"]
-    print_table(["model", "language", *heads], rows)
+                program.MURMUR = build / "bin" / "murmur"
+                append(args.out, {"trial": trial} | measure(model, text, work, args.threads))
+        results = {it["trial"]: it["result"] for it in read_records(args.out)}
+        own, other = (results[it] for it in trials)
+        rows.append([model.stem, text[0], work, str(other), str(own), f"{own / other - 1:+.2%}"])
+    print_table(["model", "language", "measure", "the other build", "this", "change"], rows)
 
 
 if __name__ == "__main__":

@@ -99,9 +99,9 @@ void set_default(std::span<char*> arguments, std::initializer_list<std::string_v
 
 int print_architectures() {
   for (const engine::Architecture& it : engine::kArchitectures) {
-    std::printf("%s%s%s%s%s\n", std::string(it.name).c_str(), it.is_recurrent ? " recurrent" : "",
+    std::printf("%s%s%s%s%s%s\n", std::string(it.name).c_str(), it.is_recurrent ? " recurrent" : "",
                 it.has_large_state ? " large-state" : "", it.has_experts ? " experts" : "",
-                it.has_mtp ? " mtp" : "");
+                it.has_mtp ? " mtp" : "", it.takes_byte_cache ? " byte-cache" : "");
   }
   return 0;
 }

@@ -1,7 +1,6 @@
 #include "engine/launch.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <initializer_list>
 #include <string_view>
@@ -75,7 +74,10 @@ std::vector<std::string> lending_arguments(const EngineConfig& config, const Ggu
 
 /// Returns whether one of these flags is among the owner's arguments.
 bool passes_on(const EngineConfig& config, std::initializer_list<std::string_view> flags) {
-  return std::ranges::find_first_of(config.extra_arguments, flags) != config.extra_arguments.end();
+  return std::ranges::any_of(config.extra_arguments, [&](std::string argument) {
+    std::ranges::replace(argument, '_', '-');  // as llama.cpp does
+    return std::ranges::find(flags, argument) != flags.end();
+  });
 }
 
 std::vector<std::string> seeing_arguments(const EngineConfig& config, const GgufSummary& model) {
@@ -100,11 +102,8 @@ bool copies_weights(const EngineConfig& config, const GgufSummary& model,
 /// An 8-bit cache is quicker only in Murmur's kernels for x86, which take heads in parts of 64. It
 /// needs flash attention, so it gives way to any choice of the owner's about either.
 bool has_byte_cache(const EngineConfig& config, const GgufSummary& model) {
-  const auto is_set = [](const char* name) { return !platform::variable(name).empty(); };
-  const bool has_owner_chosen =
-      passes_on(config, {"--cache-type-k", "-ctk", "--cache-type-v", "-ctv", "--flash-attn", "-fa"}) ||
-      std::ranges::any_of(
-          std::array{"LLAMA_ARG_CACHE_TYPE_K", "LLAMA_ARG_CACHE_TYPE_V", "LLAMA_ARG_FLASH_ATTN"}, is_set);
+  const bool has_owner_chosen = passes_on(
+      config, {"--cache-type-k", "-ctk", "--cache-type-v", "-ctv", "--flash-attn", "-fa"});
   return architecture_of(model.architecture, model.share_of_experts < 1).takes_byte_cache &&
          model.head_size % 64 == 0 && platform::has_avx2() && config.stock_program.empty() &&
          !has_owner_chosen;
@@ -268,7 +267,9 @@ std::vector<std::string> engine_arguments(const EngineConfig& config, const Gguf
     // Otherwise llama.cpp would use a GPU whose backend was compiled in. It treats workers as
     // devices too.
     add({"--device", "none"});
-    if (has_byte_cache(config, model)) { add({"--cache-type-k", "q8_0", "--cache-type-v", "q8_0"}); }
+    if (has_byte_cache(config, model)) {
+      add({"--cache-type-k", "q8_0", "--cache-type-v", "q8_0"});
+    }
     if (copies_weights(config, model, free_bytes)) {
       add({"--load-mode", "none"});
     } else if (must_stay_on_disk(config, model, free_bytes)) {

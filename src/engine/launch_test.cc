@@ -86,7 +86,7 @@ TEST(Launch, GivesAnEightBitCacheOnlyToMeasuredFamiliesOnItsOwnKernels) {
   EXPECT_EQ(cache({}, granite, true), "absent");
   EXPECT_EQ(cache({.lent = {{"/a.sock", 3}}}, granite), "absent");
   EXPECT_EQ(cache({.stock_program = "/llama-server"}, granite), "absent");
-  EXPECT_EQ(cache({.extra_arguments = {"--flash-attn", "off"}}, granite), "absent");
+  EXPECT_EQ(cache({.extra_arguments = {"--flash_attn", "off"}}, granite), "absent");
   EXPECT_EQ(cache({.extra_arguments = {"-ctk", "f16"}}, granite), "absent");
 }
 

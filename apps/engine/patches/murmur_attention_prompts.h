@@ -32,8 +32,8 @@ inline Floats log2_of(Floats it) {
   return floats(whole) + (ratio * (2.88539F + (square * (0.961471F + (square * 0.598979F)))));
 }
 
-/// A word holds `KeysInWord` numbers of a key, or one number each of `ValuesInWord` values.
-template <class Cache, int KeysInWord, int ValuesInWord>
+/// A word holds `InWord` numbers of a key, or one number each of as many values: 2, or with VNNI 4.
+template <class Cache, int InWord>
 class PromptAttention : public AttentionLayer {
  public:
   using AttentionLayer::AttentionLayer;
@@ -45,7 +45,7 @@ class PromptAttention : public AttentionLayer {
   void compute(const ggml_compute_params* thread) {
     states_ = scratch_of<Floats>(thread) + (thread->ith * own_size_);
     key_tile_ = reinterpret_cast<std::int32_t*>(states_ + (kTaskRows / kLanes * state_size_));
-    value_tile_ = key_tile_ + (kTile * key_stride_);
+    value_tile_ = key_tile_ + (kTile * key_words_);
     meet(thread);
 
     // A task has enough rows to pay for the rounding, but few tokens, which see nearly the same
@@ -67,8 +67,8 @@ class PromptAttention : public AttentionLayer {
   static constexpr int kVectors = kRegisters == 32 ? 3 : 2;
   static constexpr int kSums = kRegisters / 4;
   // A tile's weights times its values must fit 31 bits. A weight is at most 2 to this power.
-  static constexpr float kWeightBits = ValuesInWord == 4 ? 7.99F : 11.99F;
-  static constexpr float kValueMax = ValuesInWord == 4 ? 127 : 4095;
+  static constexpr float kWeightBits = InWord == 4 ? 7.99F : 11.99F;
+  static constexpr float kValueMax = InWord == 4 ? 127 : 4095;
 
   // The state of a vector of rows: their highest score; relative to that, the sums of their weights
   // and of their weighted values; and their rounded queries.
@@ -85,26 +85,26 @@ class PromptAttention : public AttentionLayer {
     Floats sizes[4]{};
     for (Size at = 0; at < width; at += kLanes) {
       const Floats it = numbers_at(at);
-      sizes[0] = KeysInWord == 4 ? higher(sizes[0], size_of(it)) : fused(it, it, sizes[0]);
+      sizes[0] = InWord == 4 ? higher(sizes[0], size_of(it)) : fused(it, it, sizes[0]);
     }
     // With 16 bits its length is what counts, since no score exceeds the product of two lengths.
     const float scale =
-        KeysInWord == 4 ? highest_of(sizes[0]) / 127 : std::sqrt(sums_of_four(sizes)[0]) / 32700;
+        InWord == 4 ? highest_of(sizes[0]) / 127 : std::sqrt(sums_of_four(sizes)[0]) / 32700;
     const float factor = scale > 1e-30F ? 1 / scale : 0;
     for (Size word = 0; word < key_words_; word += kLanes) {
-      Floats numbers[KeysInWord];
-      for (int i = 0; i < KeysInWord; ++i) {
-        const Size at = (word * KeysInWord) + (i * kLanes);
+      Floats numbers[InWord];
+      for (int i = 0; i < InWord; ++i) {
+        const Size at = (word * InWord) + (i * kLanes);
         numbers[i] = at < width ? numbers_at(at) * factor : Floats{};
       }
-      const Ints words = in_words<KeysInWord>(numbers) ^ raise;
+      const Ints words = in_words<InWord>(numbers) ^ raise;
       std::memcpy(to + word, &words, sizeof words);
     }
     return scale;
   }
 
   void begin(const Rows& rows, Floats* state) const {
-    std::fill_n(state, state_size_, Floats{});
+    std::memset(state, 0, state_size_ * sizeof(Floats));
     state[kHighest] = spread(kNone);
     auto* const words = reinterpret_cast<Words*>(state + queries_at_);
     for (Size row = rows.first, lane = 0; row < rows.end; ++row, ++lane) {
@@ -115,7 +115,7 @@ class PromptAttention : public AttentionLayer {
       for (Size i = 0; i < key_words_; ++i) { words[i][lane] = key_tile_[i]; }
     }
     Words start{};
-    for (Size i = 0; KeysInWord == 4 && i < key_words_; ++i) { start += start_for(Ints(words[i])); }
+    for (Size i = 0; InWord == 4 && i < key_words_; ++i) { start += start_for(Ints(words[i])); }
     state[kStart] = Floats(start);
   }
 
@@ -163,21 +163,21 @@ class PromptAttention : public AttentionLayer {
   }
 
   [[gnu::flatten, gnu::noinline]] void round_keys(const char* start) {
-    const Ints raise = MURMUR_WIDE(set1_epi8)(KeysInWord == 4 ? -128 : 0);
+    const Ints raise = MURMUR_WIDE(set1_epi8)(InWord == 4 ? -128 : 0);
     for (Size cell = 0; cell < tile_.count; ++cell) {
       const auto numbers_at = [key = take(keys_, start, cell)](Size at) {
         return Cache::numbers(key, at);
       };
-      key_scales_[cell] = round_key(numbers_at, raise, key_tile_ + (cell * key_stride_));
+      key_scales_[cell] = round_key(numbers_at, raise, key_tile_ + (cell * key_words_));
     }
   }
 
   /// A value's scale becomes a factor of its weight, and so a bias of its score.
   [[gnu::flatten, gnu::noinline]] void round_values(const char* start) {
     const Size width = values_.ne[0];
-    for (Size first = 0; first < tile_.count; first += ValuesInWord) {
-      const char* values[ValuesInWord];
-      for (int i = 0; i < ValuesInWord; ++i) {
+    for (Size first = 0; first < tile_.count; first += InWord) {
+      const char* values[InWord];
+      for (int i = 0; i < InWord; ++i) {
         values[i] = take(values_, start, std::min(first + i, tile_.count - 1));
         Floats sizes = spread(1e-6F);
         for (Size at = 0; at < width; at += kLanes) {
@@ -186,13 +186,12 @@ class PromptAttention : public AttentionLayer {
         value_factors_[first + i] = kValueMax / highest_of(sizes);
       }
       for (Size at = 0; at < width; at += kLanes) {
-        Floats numbers[ValuesInWord];
-        for (int i = 0; i < ValuesInWord; ++i) {
+        Floats numbers[InWord];
+        for (int i = 0; i < InWord; ++i) {
           numbers[i] = Cache::numbers(values[i], at) * value_factors_[first + i];
         }
-        const Ints words = in_words<ValuesInWord>(numbers);
-        std::memcpy(value_tile_ + (first / ValuesInWord * value_stride_) + at, &words,
-                    sizeof words);
+        const Ints words = in_words<InWord>(numbers);
+        std::memcpy(value_tile_ + (first / InWord * value_stride_) + at, &words, sizeof words);
       }
     }
     for (Size cell = 0; cell < tile_.count; cell += kLanes) {
@@ -230,9 +229,9 @@ class PromptAttention : public AttentionLayer {
       for (int i = 0; i < kSums * Vectors; ++i) {
         sums[i / Vectors][i % Vectors] = Words(state[(i % Vectors * size) + kStart]);
       }
-      multiply(sums, key_words_, key_tile_ + (cell * key_stride_), key_stride_, 1,
+      multiply(sums, key_words_, key_tile_ + (cell * key_words_), key_words_, 1,
                state + queries_at_, size, [](Words sum, Ints key, Ints queries) {
-                 return add_products<KeysInWord>(sum, key, queries);
+                 return add_products<InWord>(sum, key, queries);
                });
 #pragma GCC unroll 24
       for (int i = 0; i < kSums * Vectors; ++i) {
@@ -251,9 +250,9 @@ class PromptAttention : public AttentionLayer {
     }
     for (Size at = 0, width = values_.ne[0]; at < width; at += kSums) {
       Words sums[kSums][Vectors]{};
-      multiply(sums, parts(count, ValuesInWord), value_tile_ + at, 1, value_stride_, scores[0],
-               kTile, [](Words sum, Ints values, Ints weights) {
-                 return add_products<ValuesInWord>(sum, weights, values);
+      multiply(sums, parts(count, InWord), value_tile_ + at, 1, value_stride_, scores[0], kTile,
+               [](Words sum, Ints values, Ints weights) {
+                 return add_products<InWord>(sum, weights, values);
                });
 #pragma GCC unroll 24
       for (int i = 0; i < kSums * Vectors; ++i) {
@@ -268,9 +267,7 @@ class PromptAttention : public AttentionLayer {
     for (Size cell = 0; cap_ != 0 && cell < tile_.count; ++cell) {
       scores[cell] = capped(scores[cell] - value_biases_[cell]) + value_biases_[cell];
     }
-    for (Size cell = tile_.count; cell % ValuesInWord != 0; ++cell) {
-      scores[cell] = spread(-INFINITY);
-    }
+    for (Size cell = tile_.count; cell % InWord != 0; ++cell) { scores[cell] = spread(-INFINITY); }
     if (!tile_.is_masked) { return; }
     Words tokens;
     for (std::size_t lane = 0; lane < kLanes; ++lane) {
@@ -288,21 +285,21 @@ class PromptAttention : public AttentionLayer {
   /// tile. Sets the factors for the earlier sums, and for those of this tile.
   void weigh(Floats* scores, Floats* state, Floats& kept, Floats& added) const {
     const Size count = tile_.count;
-    Floats tops[ValuesInWord];
-    std::fill_n(tops, ValuesInWord, spread(kNone));
-    for (Size cell = 0; cell < count; cell += ValuesInWord) {
-      for (int i = 0; i < ValuesInWord; ++i) { tops[i] = higher(tops[i], scores[cell + i]); }
+    Floats tops[InWord];
+    std::fill_n(tops, InWord, spread(kNone));
+    for (Size cell = 0; cell < count; cell += InWord) {
+      for (int i = 0; i < InWord; ++i) { tops[i] = higher(tops[i], scores[cell + i]); }
     }
     for (const Floats& it : tops) { tops[0] = higher(tops[0], it); }
     const Floats top = tops[0] - kWeightBits;
     Floats sum{};
-    for (Size cell = 0; cell < count; cell += ValuesInWord) {
-      Floats weights[ValuesInWord];
-      for (int i = 0; i < ValuesInWord; ++i) {
-        weights[i] = two_to<ValuesInWord == 4>(scores[cell + i] - top);
+    for (Size cell = 0; cell < count; cell += InWord) {
+      Floats weights[InWord];
+      for (int i = 0; i < InWord; ++i) {
+        weights[i] = two_to<InWord == 4>(scores[cell + i] - top);
         sum = fused(weights[i], spread(value_factors_[cell + i]), sum);
       }
-      scores[std::size_t(cell) / ValuesInWord] = Floats(in_words<ValuesInWord, false>(weights));
+      scores[std::size_t(cell) / InWord] = Floats(in_words<InWord, false>(weights));
     }
     const Floats highest = higher(top, state[kHighest]);
     kept = two_to(state[kHighest] - highest);
@@ -311,14 +308,13 @@ class PromptAttention : public AttentionLayer {
     state[kWeight] = fused(sum, added, state[kWeight] * kept);
   }
 
-  const Size key_words_ = up(keys_.ne[0] / KeysInWord, kLanes);
+  const Size key_words_ = up(keys_.ne[0] / InWord, kLanes);
   const Size queries_at_ = kValues + values_.ne[0];
   const Size state_size_ = queries_at_ + key_words_;
-  const Size key_stride_ = key_words_;
   // With the padding, a tile's words fall into different sets of the processor's cache.
   const Size value_stride_ = values_.ne[0] + 16;
   const Size own_size_ =
-      ((kTaskRows * state_size_) + (kTile * (key_stride_ + value_stride_))) / kLanes;
+      ((kTaskRows * state_size_) + (kTile * (key_words_ + value_stride_))) / kLanes;
 
   // This thread's task and tile:
   Floats* states_ = nullptr;

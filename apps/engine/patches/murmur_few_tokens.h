@@ -30,8 +30,7 @@ template <int Tokens>
 inline void add_block(const Q8Blocks& block, const Q8Blocks::Unpacked* inputs, Floats* totals) {
   const Q8Blocks::Unpacked weights = block.unpacked();
   for (int i = 0; i < Tokens; ++i) {
-    const Words sums =
-        add_signed(kHasVnni ? inputs[i].start : Words{}, weights.bytes, inputs[i].bytes);
+    const Words sums = add_signed(inputs[i].start, weights.bytes, inputs[i].bytes);
     totals[i] = fused(floats(sums), weights.scales * inputs[i].scales, totals[i]);
   }
 }

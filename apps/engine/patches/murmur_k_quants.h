@@ -1,6 +1,7 @@
 // Products with the weights of murmur_k_blocks.h, with AVX2: for one token, a prompt, or experts.
 // In steps of up to 16 tokens, a token's results have the same bits at any size, with any threads,
-// and with or without VNNI. ggml includes this after its repack.h; it is C++17.
+// and with or without VNNI, which only IQ4_XS needs. ggml includes this after its repack.h; it is
+// C++17.
 #pragma once
 
 #include <murmur_k_blocks.h>
@@ -117,16 +118,19 @@ void add_k_block(const Weights (&weights)[Groups], const char* inputs, const Use
   }
 }
 
+#ifdef MURMUR_VNNI
+
 /// The same for weights in bytes, with VNNI. It fetches the inputs that follow the last token's.
 template <int Tokens, int Groups>
 void add_bytes(const RoundedToBytes (&weights)[Groups], const RoundedInputs* const (&in)[Tokens],
                Floats* totals) {
+  constexpr std::size_t kEighth = Tokens * sizeof(RoundedInputs) / 8;
   Words sums[Tokens * Groups];
 #pragma GCC unroll 24
   for (int i = 0; i < Tokens * Groups; ++i) { sums[i] = Words{} + in[i / Groups]->start; }
 #pragma GCC unroll 1
   for (std::size_t first = 0; first < QK_K / 4; first += 8) {
-    fetch<256, 3>(reinterpret_cast<const char*>(in[Tokens - 1] + 1) + (first * 30));
+    fetch<kEighth, 3>(reinterpret_cast<const char*>(in[Tokens - 1] + 1) + (first / 8 * kEighth));
 #pragma GCC unroll 8
     for (std::size_t k = 0; k < 8; ++k) {
 #pragma GCC unroll 24
@@ -142,6 +146,8 @@ void add_bytes(const RoundedToBytes (&weights)[Groups], const RoundedInputs* con
         fused(floats(sums[i]), weights[i % Groups].scale * in[i / Groups]->scale, totals[i]);
   }
 }
+
+#endif
 
 /// One thread's part in MUL_MAT or MUL_MAT_ID. All threads of the graph must run it.
 template <class Block>

@@ -37,13 +37,12 @@ bool with_attention(const ggml_tensor* op, Use use) {
   // A short prompt may have too few rows for all threads, so it divides the cache too.
   const bool is_few = tokens <= kFewTokens || tokens * src[0]->ne[2] < 256;
   if (has_cache(GGML_TYPE_Q8_0, 64)) {
-    constexpr int kInWord = kHasVnni ? 4 : 2;
     is_few ? use(StepAttention<ByteTile>(*op))
-           : use(PromptAttention<ByteCache, kInWord, kInWord>(*op));
+           : use(PromptAttention < ByteCache, kHasVnni ? 4 : 2 > (*op));
     return true;
   }
   if (!has_cache(GGML_TYPE_F16, 16)) { return false; }
-  is_few ? use(StepAttention<HalfTile>(*op)) : use(PromptAttention<HalfCache, 2, 2>(*op));
+  is_few ? use(StepAttention<HalfTile>(*op)) : use(PromptAttention<HalfCache, 2>(*op));
 #else
   // Here it needs over two thirds of ggml's instructions; see research/attention_steps.py.
   const bool is_lone = tokens * src[0]->ne[2] == src[1]->ne[2];

@@ -2,8 +2,8 @@
 // A token's results do not depend on the other tokens, or on the threads. ggml includes this after
 // its repack.h; it is C++17.
 //
-// Weights are unpacked once for up to 64 tokens. They stay unsigned, so their products need no
-// signs and can be added in 16 bits. Their offset is taken off through each token's sum.
+// Weights are unpacked once for up to 64 tokens. They become unsigned, so their products need no
+// signs. Their offset is taken off through each token's sum.
 #pragma once
 
 #include <murmur_vectors.h>
@@ -119,7 +119,7 @@ inline auto weights_in(const block_q4_0x8* all, std::size_t width) {
   };
 }
 
-/// Gives each lane its own block of Q8_0. The bytes stay signed.
+/// Gives each lane its own block of Q8_0. The bytes stay signed, so there is no offset.
 template <class GetBlock>
 [[gnu::always_inline]] inline Weights side_by_side(GetBlock block_of) {
   Weights weights;

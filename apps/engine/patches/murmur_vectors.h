@@ -223,6 +223,7 @@ inline Words start_for(Ints inputs) { return -add_signed(Words{}, Ints{}, inputs
 /// Adds each lane's products of `Count` numbers: two signed ones, or with VNNI four bytes.
 template <int Count>
 Words add_products(Words sum, Ints unsigned_bytes, Ints signed_bytes) {
+  static_assert(Count == 2 || (Count == 4 && kHasVnni));
   if constexpr (Count == 2) { return add_pairs(sum, unsigned_bytes, signed_bytes); }
   ByteSums sums{Ints(sum)};
   sums.add(unsigned_bytes, signed_bytes);

@@ -14,6 +14,7 @@ const table = (await run(['engine', '--architectures'])).stdout.trim().split('\n
 const skip = !readFileSync('/proc/cpuinfo', 'utf8').includes(' avx2') && 'it needs AVX2';
 const engine = ['--threads', '1', '--gpu', 'off', '--no-exam', '--log-level', 'debug'];
 const always = '--engine-arg=--always-together';
+const cacheOfSplit = ['--engine-arg=--cache-type-k', '--engine-arg=f16'];
 const fewLetters = { logit_bias: [...'abcdefgh'].map((it) => [it, 50]), frequency_penalty: 0.5 };
 const tools = [{ type: 'function', function: { name: 'sky', parameters: { type: 'object' } } }];
 
@@ -188,10 +189,13 @@ for (const [architecture, ...traits] of table.map((it) => it.split(' '))) {
       head.splitModel = (await head.health()).model;
       const messages = [turn('user', 200)];
       const split = await answer(head, messages);
-      await assertAlike(split, plain, messages); // a split reads in shorter steps
+      const whole = traits.includes('byte-cache')
+        ? await start(t, 'whole', null, [model, '--guesser', 'off', ...cacheOfSplit])
+        : plain;
+      await assertAlike(split, whole, messages); // a split reads in shorter steps
       const oneStep = { prompt: 'abcabcabc', n_predict: 24, n_probs: 1, temperature: 0 };
       const [ours, theirs] = await Promise.all(
-        [head, plain].map((it) =>
+        [head, whole].map((it) =>
           post(it, '/completion', { ...oneStep, ...fewLetters, cache_prompt: false }),
         ),
       );
