@@ -6,6 +6,8 @@
 
 #ifdef MURMUR_FLOATS
 
+#include <murmur_sharing.h>
+
 #include <algorithm>
 #include <cmath>
 

@@ -7,6 +7,8 @@
 
 #ifdef MURMUR_AVX2
 
+#include <type_traits>
+
 namespace murmur::products {
 
 /// Interleaves each kLanes rows. They stay within the bytes that they had.

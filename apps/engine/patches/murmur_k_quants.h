@@ -8,6 +8,8 @@
 
 #ifdef MURMUR_AVX2
 
+#include <murmur_sharing.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <numeric>

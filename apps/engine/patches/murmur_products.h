@@ -10,6 +10,8 @@
 
 #ifdef MURMUR_AVX2
 
+#include <murmur_sharing.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

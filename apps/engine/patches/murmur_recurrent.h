@@ -6,6 +6,8 @@
 
 #ifdef MURMUR_AVX2
 
+#include <murmur_sharing.h>
+
 #include <algorithm>
 #include <cmath>
 

@@ -2,8 +2,6 @@
 // NEON. NEON has only the floats. This file is C++17.
 #pragma once
 
-#include <murmur_sharing.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
