@@ -120,8 +120,6 @@ void add_k_block(const Weights (&weights)[Groups], const char* inputs, const Use
   }
 }
 
-#ifdef MURMUR_VNNI
-
 /// The same for weights in bytes, with VNNI. It fetches the inputs that follow the last token's.
 template <int Tokens, int Groups>
 void add_bytes(const RoundedToBytes (&weights)[Groups], const RoundedInputs* const (&in)[Tokens],
@@ -148,8 +146,6 @@ void add_bytes(const RoundedToBytes (&weights)[Groups], const RoundedInputs* con
         fused(floats(sums[i]), weights[i % Groups].scale * in[i / Groups]->scale, totals[i]);
   }
 }
-
-#endif
 
 /// One thread's part in MUL_MAT or MUL_MAT_ID. All threads of the graph must run it.
 template <class Block>
