@@ -46,7 +46,7 @@ IMPURE_CODE = [
 # A header of the system is any "NAME.h" that no library owns, and Asio's parts for one system.
 LIBRARY_HEADER = re.compile(
     r"(unicode|openssl|curl|spdlog|libxml|compact_enc_det|cld2|toml\+\+|gtest)/"
-    r"|stb/stb_image\.h|md4c\.h|immintrin\.h|src/unicode\.h"
+    r"|stb/stb_image\.h|md4c\.h|(immintrin|arm_neon)\.h|src/unicode\.h"
     r"|(common|mtmd|ggml-cpu/\w+|json-schema-to-grammar|reasoning-budget)\.h"
     r"|(zlib|zstd|zip|gumbo|sqlite3|utf8proc|murmur_\w+|json|((src/)?llama|chat|ggml|server)[\w-]*)"
     r"\.h$"
