@@ -24,7 +24,7 @@ import time
 # (flash attention, repacked weights); the plainest first.
 WAYS = [("off", False), ("off", True), ("on", False), ("on", True)]
 
-# Natural logarithm. Kernels that round in another order differ by up to 0.15 here, and kernels that
+# Natural logarithm. Kernels that round to integers differ by up to 0.4 here, and kernels that
 # sum in 16 bits by 4 (measured with ARM's fp16 arithmetic).
 TOLERANCE = 0.5
 LIKELY = -8  # Tokens below this log-probability are rounding errors of the others.

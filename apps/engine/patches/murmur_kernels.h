@@ -34,8 +34,7 @@ bool with_attention(const ggml_tensor* op, Use use) {
   };
   const Size tokens = src[0]->ne[1];
 #ifdef MURMUR_AVX2
-  // A short prompt may have too few rows for all threads, so it divides the cache too.
-  const bool is_few = tokens <= kFewTokens || tokens * src[0]->ne[2] < 256;
+  const bool is_few = tokens <= kFewTokens;
   if (has_cache(GGML_TYPE_Q8_0, 64)) {
     is_few ? use(StepAttention<ByteTile>(*op))
            : use(PromptAttention < ByteCache, kHasVnni ? 4 : 2 > (*op));
