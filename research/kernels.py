@@ -110,10 +110,13 @@ def one_round(args: argparse.Namespace, model: pathlib.Path, builds: Json) -> Js
 
 
 def peer_speed(record: Json, point: int, work: str) -> float:
-    """Returns its best at the start. At depth, that gets the time which the depth has added."""
+    """Returns its best. At depth, it is spared the time that a better layout saves at the start."""
+    starts = {name: 1 / it[work] for name, it in record["peer's starts"].items()}
     sweep = [1 / it[work] for it in record["peer"]]
-    best = min([1 / it[work] for it in record["peer's starts"].values()] + sweep[:1])
-    return float(1 / (best + sweep[point] - sweep[0] if point else best))
+    if point == 0:
+        return float(1 / min([*starts.values(), *sweep[:1]]))
+    saved = starts[record["peer's flags"].removesuffix(BYTE_CACHE)] - min(starts.values())
+    return float(1 / (sweep[point] - saved))
 
 
 def cells_of(rounds: list[Json], build: str, point: int) -> list[str]:

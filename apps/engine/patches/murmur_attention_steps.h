@@ -42,7 +42,8 @@ class StepAttention : public AttentionLayer {
     const Size chunks_seen = chunks_of(columns_);
     while (count(chunks_seen) < 3 * thread->nth && heads > 1) { heads = parts(heads, 2); }
     while (count(chunks_seen) < thread->nth && groups > 1) { groups = parts(groups, 2); }
-    take_turns(thread, count(chunks_), [&](Size rest) {
+    // A thread goes on to the next chunk, which it has fetched at the end of the last one.
+    share(thread, count(chunks_), [&](Size rest) {
       const auto digit = [&](Size base) { return std::exchange(rest, rest / base) % base; };
       const Size head = digit(parts(heads_, heads)) * heads;
       const Size row = digit(parts(groups_, groups)) * groups * kGroup;
@@ -123,10 +124,10 @@ class StepAttention : public AttentionLayer {
     for (Size row = rows.first, lane = 0; row < rows.end; ++row, ++lane) {
       const Floats sink = spread(sink_of(rows, row));
       const Floats weight = all[kWeight] + two_to(sink, higher(highest, rounded(sink) - 100));
-      const float share = weight[lane] == 0 ? 0 : 1 / weight[lane];
+      const float factor = weight[lane] == 0 ? 0 : 1 / weight[lane];
       float* const result = result_of(rows, row);
       for (Size i = 0; i < value_parts_; ++i) {
-        store(all[kValues + (i * kGroup) + lane] * share, result + (i * kLanes));
+        store(all[kValues + (i * kGroup) + lane] * factor, result + (i * kLanes));
       }
     }
   }
@@ -238,7 +239,7 @@ class StepAttention : public AttentionLayer {
       cache_.fetch_value(cell, at, Parts * kLanes);
 #pragma GCC unroll 4
       for (int i = 0; i < Parts; ++i) {
-        const Floats numbers = cache_.value(cell, at + (i * kLanes));
+        const Floats numbers = cache_.value(cell, at, i);
         for (int row = 0; row < Count; ++row) {
           sums[i][row] = fused(numbers, spread(scores_.numbers[cell][row]), sums[i][row]);
         }
@@ -256,7 +257,7 @@ class StepAttention : public AttentionLayer {
   const Size key_parts_ = keys_.ne[0] / CacheTile::kPartWidth;
   const Size value_parts_ = values_.ne[0] / kLanes;
   const Size state_size_ = kValues + (kGroup * value_parts_);
-  const Size tile_size_ = CacheTile::room_for(keys_.ne[0], values_.ne[0]);
+  const Size tile_size_ = CacheTile::room_for(keys_.ne[0]);
 
   Floats* states_ = nullptr;
   Query* packed_ = nullptr;

@@ -36,7 +36,7 @@ struct HalfTile {
   using Query = Floats;  ///< a part of a row's query
   static constexpr Size kPartWidth = kLanes;
 
-  static Size room_for(Size /*key_width*/, Size /*value_width*/) { return 0; }
+  static Size room_for(Size /*key_width*/) { return 0; }
   static Query query(const float* at) { return floats_at(at); }
   void take(Size /*count*/) const {}
 
@@ -64,7 +64,10 @@ struct HalfTile {
   void fetch_value(Size cell, Size at, Size width) const {
     fetch_cell(values.later_at(cell) + (2 * at), 2 * width);
   }
-  Floats value(Size cell, Size at) const { return HalfCache::numbers(values.at(cell), at); }
+  /// Returns vector `i` of those that begin with the number `at`.
+  Floats value(Size cell, Size at, Size i) const {
+    return HalfCache::numbers(values.at(cell), at + (i * kLanes));
+  }
 
   CacheSide keys;
   CacheSide values;
@@ -73,7 +76,8 @@ struct HalfTile {
 
 #ifdef MURMUR_AVX2
 
-/// Gives each lane its own key in Q8_0, which it multiplies in integers. Values become floats.
+/// Gives each lane its own key in Q8_0, which it multiplies in integers. It multiplies the values
+/// where they lie, as floats.
 struct ByteTile {
   struct Query {
     std::int32_t quads[8];
@@ -82,9 +86,8 @@ struct ByteTile {
   };
   static constexpr Size kPartWidth = QK8_0;
 
-  static Size room_for(Size key_width, Size value_width) {
-    return kStepTile / kLanes *
-           (value_width + (key_width / QK8_0 * sizeof(Weights) / sizeof(Floats)));
+  static Size room_for(Size key_width) {
+    return kStepTile / kLanes * key_width / QK8_0 * sizeof(Weights) / sizeof(Floats);
   }
   static Query query(const float* at) {
     block_q8_0 block;
@@ -95,30 +98,19 @@ struct ByteTile {
   }
 
   [[gnu::flatten, gnu::noinline]] void take(Size count) const {
-    const Size key_blocks = keys.width / QK8_0;
-    const Size value_blocks = values.width / QK8_0;
-    Weights* __restrict key = rearranged_keys();
-    Floats* __restrict value = room;
+    auto* __restrict key = reinterpret_cast<Weights*>(room);
+    const Size bytes = ByteCache::bytes_of(keys.width);
     for (Size first = 0; first < count; first += kLanes) {
-      for (Size block = 0; block < key_blocks; ++block) {
+      for (Size at = 0; at < bytes; at += sizeof(block_q8_0)) {
+        const char* start = keys.start + at;
         // With this order, score() gets the cells in theirs.
         *key++ = side_by_side([&](std::size_t lane) {
-          const Size cell = first + (lane % 4 * (kLanes / 4)) + (lane / 4);
-          return reinterpret_cast<const block_q8_0*>(keys.at(cell)) + block;
+          Size place = keys.places[first + (lane % 4 * (kLanes / 4)) + (lane / 4)];
+          __asm__("" : "+r"(place));  // or a compiler would compute the addresses in vectors
+          return reinterpret_cast<const block_q8_0*>(start + place);
         });
-      }
-      for (Size cell = first; cell < first + Size{kLanes}; ++cell) {
-        const auto* const blocks = reinterpret_cast<const block_q8_0*>(values.at(cell));
-        fetch_cell(keys.later_at(cell), key_blocks * sizeof(block_q8_0));
-        for (Size block = 0; block < value_blocks; block += 2) {
-          fetch<2 * sizeof(block_q8_0)>(values.later_at(cell) + (block * sizeof(block_q8_0)));
-          for (const block_q8_0* it : {blocks + block, blocks + block + 1}) {
-            const Floats scale = spread_half(it->d);
-            for (Size at = 0; at < QK8_0; at += kLanes) {
-              *value++ = floats(bytes_at(it->qs + at)) * scale;
-            }
-          }
-        }
+#pragma GCC unroll 16
+        for (std::size_t i = 0; i < kLanes; ++i) { fetch<1>(keys.later_at(first + i) + at); }
       }
     }
   }
@@ -126,7 +118,7 @@ struct ByteTile {
   template <int Rows>
   [[gnu::flatten, gnu::noinline]] void score(Size count, const Query* queries, float scale,
                                              StepScores& __restrict to) const {
-    const Weights* key = rearranged_keys();
+    const auto* key = reinterpret_cast<const Weights*>(room);
     const Query* const end = queries + (keys.width / QK8_0 * kGroup);
     for (Floats* scores = to.vectors; count > 0; count -= kLanes, scores += kGroup) {
       Floats totals[kGroup]{};
@@ -147,12 +139,17 @@ struct ByteTile {
     }
   }
 
-  void fetch_value(Size /*cell*/, Size /*at*/, Size /*width*/) const {}
-  Floats value(Size cell, Size at) const {
-    return floats_at(reinterpret_cast<const float*>(room) + (cell * values.width) + at);
+  void fetch_value(Size cell, Size at, Size width) const {
+    const char* const later = values.later_at(cell) + ByteCache::bytes_of(at);
+    fetch<1>(later);
+    if (width > QK8_0) { fetch<1>(later + sizeof(block_q8_0)); }
   }
-  Weights* rearranged_keys() const {
-    return reinterpret_cast<Weights*>(room + (kStepTile / kLanes * values.width));
+  Floats value(Size cell, std::size_t at, std::size_t i) const {
+    const char* const first = values.start + ByteCache::bytes_of(at);
+    const auto* const block =
+        reinterpret_cast<const block_q8_0*>(first + values.places[cell]) + (i * kLanes / QK8_0);
+    return floats(bytes_at(block->qs + (at % QK8_0) + (i * kLanes % QK8_0))) *
+           spread_half(block->d);
   }
 
   CacheSide keys;
