@@ -54,7 +54,6 @@ if(MURMUR_BUNDLED_ENGINE)
     add_subdirectory(gpu)
   endif()
 endif()
-add_subdirectory(interop)
 
 # What the JavaScript tests start or install. scripts/test builds the rest while they run.
 add_custom_target(story_programs)

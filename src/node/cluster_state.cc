@@ -128,7 +128,7 @@ NodeMeta first_meta(const ClusterEntered& entered, std::uint32_t slots,
   return meta;
 }
 
-membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, std::string meta,
+membership::Setup with_meta(const ClusterEntered& entered, std::uint64_t seed, NodeMeta meta,
                             membership::Signatures& signatures) {
   return {.config = entered.config,
           .name = entered.name,
@@ -157,8 +157,7 @@ ClusterState::ClusterState(Instant now, const ClusterEntered& entered, std::uint
       own_(first_meta(entered, slots, features_)),
       wanted_(own_),
       announcer_(own_),
-      own_bytes_(membership::encode_node_meta(name_, own_, signatures_)),
-      membership_(with_meta(entered, seed, own_bytes_, signatures), records),
+      membership_(with_meta(entered, seed, own_, signatures), records),
       config_(entered.config) {}
 
 std::vector<PeerChange> ClusterState::wake(Instant now, Effects& out) {
@@ -222,7 +221,7 @@ void ClusterState::report(Instant now, const SelfReport& report, Effects& out) {
                      : load_bucket(own_.load, report.load.free_slots, report.load.wait_estimate);
   const std::size_t members = membership_.members().size();
   announcer_.consider(now, wanted_, members, membership::retransmit_limit(config_, members),
-                      own_bytes_.size());
+                      membership_.find(name_)->record->meta.size());
   announce_due(now, out);
 }
 
@@ -237,15 +236,13 @@ void ClusterState::announce_due(Instant now, Effects& out) {
   const auto told = announcer_.take(now);
   if (!told) { return; }
   own_ = *told;
-  own_bytes_ = membership::encode_node_meta(name_, own_, signatures_);
-  (void)hear(now, membership::MetaChanged{own_bytes_}, out);
+  (void)hear(now, membership::MetaChanged{own_}, out);
 }
 
 void ClusterState::announce_at_once(Instant now, Effects& out) {
   wanted_ = own_;
   announcer_ = Announcer(own_);  // other changes follow with the next report
-  own_bytes_ = membership::encode_node_meta(name_, own_, signatures_);
-  (void)hear(now, membership::MetaChanged{own_bytes_}, out);
+  (void)hear(now, membership::MetaChanged{own_}, out);
 }
 
 void ClusterState::move(Instant now, const ClusterMoved& moved, Effects& out) {

@@ -169,7 +169,6 @@ class ClusterState {
   membership::NodeMeta own_;     // as last announced
   membership::NodeMeta wanted_;  // as it would be announced now
   Announcer announcer_;
-  std::string own_bytes_;  // of own_
   std::string load_told_;
   membership::Membership membership_;
   membership::Config config_;

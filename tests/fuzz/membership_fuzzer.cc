@@ -37,7 +37,7 @@ class Credulous final : public Signatures {
 class Subject {
  public:
   Subject()
-      : core_({lan(), "me", endpoint(1), meta("me", 1), 5, 7, &signatures_}, pool_,
+      : core_({lan(), "me", endpoint(1), facts(1), 5, 7, &signatures_}, pool_,
               std::vector<gossip::Alive>{{3, "edge-a", endpoint(2), meta("edge-a", 2), {}},
                                          {3, "edge-b", endpoint(3), meta("edge-b", 3), {}},
                                          {3, "pi", endpoint(4), meta("pi", 4), {}}}) {}
@@ -57,11 +57,12 @@ class Subject {
   }
 
  private:
+  static NodeMeta facts(char number) {
+    return {.public_key = std::string(kPublicKeyBytes, number)};
+  }
   static std::string meta(std::string_view name, char number) {
     Credulous signatures;
-    NodeMeta facts;
-    facts.public_key = std::string(kPublicKeyBytes, number);
-    return encode_node_meta(name, facts, signatures, Stamp{3, endpoint(number)});
+    return encode_node_meta(name, facts(number), signatures, Stamp{3, endpoint(number)});
   }
 
   Credulous signatures_;

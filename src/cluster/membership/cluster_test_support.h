@@ -1,7 +1,7 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -15,8 +15,8 @@
 #include "base/hash.h"
 #include "cluster/gossip/codec.h"
 #include "cluster/gossip/datagram.h"
-#include "cluster/gossip/tags.h"
 #include "cluster/membership/membership.h"
+#include "cluster/membership/signatures_test_support.h"
 
 namespace murmur::membership {
 
@@ -27,26 +27,28 @@ inline gossip::Endpoint endpoint(std::uint16_t number) {
   return *gossip::Endpoint::from_bytes(std::string_view(bytes, sizeof bytes), 7946);
 }
 
-/// Returns the metadata of a murmur node.
-inline std::string our_meta() {
-  constexpr std::array<gossip::Tag, 1> kTags{{{"app", "murmur"}}};
-  return gossip::encode_tags(kTags).value();
+inline NodeMeta meta_of(const Checksums& signer, std::string model = {}) {
+  return {.public_key = signer.public_key(), .model = std::move(model)};
 }
 
 /// Several members on a network. The test controls its time and its faults.
 class Cluster {
-  RecordPool pool_;  // declared first: the rest refers to it
+  // Declared first: the rest refers to them.
+  std::deque<Checksums> signers_;
+  RecordPool pool_;
 
  public:
   explicit Cluster(Config config, std::uint64_t seed = 1) : config_(config), rng_(seed) {}
 
   std::size_t add() { return add(endpoint(static_cast<std::uint16_t>(nodes_.size() + 1))); }
-  /// With `signatures`, which must outlive the cluster, the node signs what it says of itself.
+  /// Without a `key`, a node has that of its name.
   std::size_t add(const gossip::Endpoint& where, std::string name = {},
-                  Signatures* signatures = nullptr, NameBook names = {}) {
+                  std::optional<char> key = std::nullopt, NameBook names = {}) {
     const std::size_t i = nodes_.size();
     if (name.empty()) { name = "node-" + std::to_string(i + 1); }
-    Setup setup{config_, name, where, meta, incarnation, rng_.next(), signatures, std::move(names)};
+    Checksums& signer = signers_.emplace_back(key ? Checksums(*key) : Checksums(name));
+    Setup setup{config_,     name,        where,   meta_of(signer),
+                incarnation, rng_.next(), &signer, std::move(names)};
     nodes_.push_back({name, std::make_unique<Membership>(setup, pool_), where, now_});
     by_endpoint_[where] = i;
     return i;
@@ -98,9 +100,7 @@ class Cluster {
   double loss = 0;
   /// Sees each datagram that a node sends, as a member on the same network could.
   std::function<void(std::size_t from, const std::string& bytes)> listener;
-  // For nodes that are added from now on.
-  std::string meta = "meta";
-  std::uint32_t incarnation = 1;
+  std::uint32_t incarnation = 1;  ///< for nodes that are added from now on
 
   void tell(std::size_t node, const Input& input) {
     Effects out;

@@ -13,6 +13,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cluster/gossip/messages.h"
+#include "cluster/membership/node_meta.h"
 #include "cluster/membership/record.h"
 
 // The input of a member: facts, in the past tense. Views in messages are valid during the step.
@@ -55,9 +56,9 @@ struct JoinWanted {
 };
 /// This node's metadata has changed.
 struct MetaChanged {
-  std::string meta;  ///< at most gossip::kMetaBytesMax
+  NodeMeta meta;
 };
-/// This node's load has changed. Murmur nodes get it in the acks to their probes.
+/// This node's load has changed. Members get it in the acks to their probes.
 struct LoadChanged {
   std::string payload;  ///< at most kLoadBytesMax; Membership does not read it
 };
@@ -156,7 +157,7 @@ struct SelfRefuted {
 struct ProbeAnswered {
   RecordPtr record;
   std::optional<Duration> round_trip;
-  /// The member's load, at most kLoadBytesMax. Empty if the member is not `ours`, sent none or too
+  /// The member's load, at most kLoadBytesMax. Empty if it sent none or too
   /// much, or if a relay answered.
   std::string payload;
   bool by_stream = false;  ///< no datagram got through, neither to it nor by others

@@ -72,10 +72,9 @@ constexpr std::size_t kWarningsMax = 8;
 // A probe that begins later than this is reported: this process did not get the processor in time.
 constexpr Duration kLatenessTold = std::chrono::milliseconds(50);
 
-/// Returns the load of `member` in the payload of its answer; empty if there is none.
-std::string load_in(std::string_view payload, const Member& member) {
-  const bool is_load = member.record->ours && payload.size() <= kLoadBytesMax;
-  return std::string(is_load ? payload : std::string_view());
+/// Returns the load in the payload of an answer; empty if there is none.
+std::string load_in(std::string_view payload) {
+  return std::string(payload.size() <= kLoadBytesMax ? payload : std::string_view());
 }
 
 }  // namespace
@@ -200,8 +199,7 @@ std::optional<FailureDetector::Probe> FailureDetector::end_if_due(Instant now, E
   if (target == nullptr || target->gone()) { return std::nullopt; }
   if (probe.answered_by_stream) {
     awareness_.adjust(-1);
-    out.notices.push_back(
-        ProbeAnswered{target->record, std::nullopt, load_in(probe.load, *target), true});
+    out.notices.push_back(ProbeAnswered{target->record, std::nullopt, load_in(probe.load), true});
     return std::nullopt;
   }
   // Healthy relays send a nack. If nacks are missing too, the fault may be on this node, unless the
@@ -221,9 +219,7 @@ const Member* FailureDetector::sender(const gossip::Ping& ping) const {
 }
 
 gossip::Ack FailureDetector::ack_to(const gossip::Ping& ping) const {
-  const Member* member = sender(ping);
-  const bool understands = member != nullptr && member->record->ours;
-  return {ping.sequence, understands ? std::string_view(load_) : std::string_view()};
+  return {ping.sequence, sender(ping) != nullptr ? std::string_view(load_) : std::string_view()};
 }
 
 void FailureDetector::set_load(std::string load) {
@@ -263,8 +259,7 @@ void FailureDetector::handle_ack(Instant now, const gossip::Ack& ack, Effects& o
   if (target == nullptr) { return; }
   const bool direct = probe.widen_at != Instant::never();
   const auto round_trip = direct ? std::optional(now - probe.sent_at) : std::nullopt;
-  out.notices.push_back(
-      ProbeAnswered{target->record, round_trip, load_in(ack.payload, *target), false});
+  out.notices.push_back(ProbeAnswered{target->record, round_trip, load_in(ack.payload), false});
 }
 
 void FailureDetector::handle_nack(const gossip::Nack& nack) {

@@ -144,8 +144,7 @@ class FailureDetector {
   [[nodiscard]] bool handle_answer(StreamId stream, const gossip::StreamMessage& message);
   [[nodiscard]] bool handle_failure(Instant now, StreamId stream, bool refused);
 
-  /// Returns the answer to a ping. A murmur node also gets this node's load; Serf's agents complain
-  /// about any payload but their own.
+  /// Returns the answer to a ping. Only a member also gets this node's load.
   [[nodiscard]] gossip::Ack ack_to(const gossip::Ping& ping) const;
   /// Sets this node's load, at most kLoadBytesMax.
   void set_load(std::string load);
@@ -186,7 +185,7 @@ class FailureDetector {
   std::size_t next_target_ = 0;            // in the table's order
   std::map<std::uint32_t, Relay> relays_;  // by own sequence number
   std::uint32_t sequence_;                 // of the last ping; starts at random
-  std::string load_;                       // as murmur nodes get it
+  std::string load_;                       // as members get it
 };
 
 }  // namespace murmur::membership

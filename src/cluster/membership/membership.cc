@@ -32,15 +32,15 @@ bool Membership::speaks_our_protocol(const gossip::Versions& theirs) {
 }
 
 Membership::Membership(Setup setup, RecordPool& pool, std::span<const gossip::Alive> known)
-    : view_(setup.config, std::move(setup.name), pool, setup.seed, setup.signatures),
+    : view_(setup.config, std::move(setup.name), pool, setup.seed, *setup.signatures),
       dissemination_(view_),
-      presence_(view_, dissemination_),
+      presence_(view_, dissemination_, std::move(setup.meta)),
       guard_(view_, dissemination_, std::move(setup.names)),
       detector_(view_, dissemination_, suspicions_, streams_) {
   MURMUR_ASSERT(setup.incarnation > 0);
   MemberTable& table = view_.table;
   table.reserve(known.size() + 1);
-  const RecordPtr record = pool.get({view_.name, setup.endpoint, setup.meta, {}});
+  const RecordPtr record = pool.get({view_.name, setup.endpoint, {}, {}});
   Member& own = table.add(record, Instant(), view_.rng);
   own.incarnation = setup.incarnation;
   table.set_state(own, NodeState::Alive, Instant());
@@ -155,16 +155,16 @@ void Membership::on(Instant now, const LeaveWanted& input, Effects&) {
 
 void Membership::on(Instant now, const MemberRemoved& input, Effects& out) {
   guard_.free(input.name);
-  const Member* member = view_.table.find(input.name);
-  if (member == nullptr || view_.is_self(input.name)) { return; }
+  const Member* member = find_other(input.name);
+  if (member == nullptr) { return; }
   // Only a member itself can say that it leaves, so this speaks for it.
   handle_dead(now, {member->incarnation, input.name, input.name}, out);
 }
 
 void Membership::on(Instant now, const AddressLeft& input, Effects& out) {
-  const Member* member = view_.table.find(input.name);
-  if (member == nullptr || view_.is_self(input.name)) { return; }
-  hear_has_left(now, member->incarnation, input.name, out);
+  const Member* member = find_other(input.name);
+  if (member == nullptr) { return; }
+  handle_suspect(now, {member->incarnation, input.name, view_.name}, out);
 }
 
 void Membership::on(Instant now, const DeviceAdmitted& input, Effects&) {
@@ -194,13 +194,12 @@ Instant Membership::next_deadline() const {
   return view_.leaving ? next : std::min({next, sync_at_, reconnect_at_});
 }
 
-const Member* Membership::find_stamped(std::string_view name) const {
-  if (view_.signatures == nullptr || view_.is_self(name)) { return nullptr; }
-  return view_.table.find(name);
+const Member* Membership::find_other(std::string_view name) const {
+  return view_.is_self(name) ? nullptr : view_.table.find(name);
 }
 
 void Membership::hear_suspect(Instant now, gossip::Suspect claim, Effects& out) {
-  const Member* member = find_stamped(claim.node);
+  const Member* member = find_other(claim.node);
   // Only its own signature raises its incarnation, so it can always outbid its entry.
   if (member != nullptr && claim.incarnation > member->incarnation) {
     if (member->state != NodeState::Alive) { return; }
@@ -210,19 +209,13 @@ void Membership::hear_suspect(Instant now, gossip::Suspect claim, Effects& out) 
 }
 
 void Membership::hear_dead(Instant now, const gossip::Dead& claim, Effects& out) {
-  const Member* member = find_stamped(claim.node);
+  const Member* member = find_other(claim.node);
   if (member == nullptr) { return handle_dead(now, claim, out); }
   if (claim.from != claim.node) {
     return hear_suspect(now, {claim.incarnation, claim.node, claim.from}, out);
   }
   const bool is_news = claim.incarnation >= member->incarnation && member->state != NodeState::Left;
   if (is_news && guard_.is_signed(*member, claim)) { handle_dead(now, claim, out); }
-}
-
-void Membership::hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name,
-                               Effects& out) {
-  if (find_stamped(name) == nullptr) { return handle_dead(now, {incarnation, name, name}, out); }
-  hear_suspect(now, {incarnation, name, view_.name}, out);
 }
 
 void Membership::handle_alive(Instant now, const gossip::Alive& claim, Effects& out) {
@@ -245,12 +238,7 @@ void Membership::handle_alive(Instant now, const gossip::Alive& claim, Effects& 
   if (verdict == Verdict::Doubt) {
     return handle_suspect(now, {member->incarnation, claim.node, view_.name}, out);
   }
-  const bool is_elsewhere = member->record->endpoint != claim.endpoint;
-  if (verdict == Verdict::Ordinary) {
-    if (claim.incarnation <= member->incarnation) { return; }
-    const bool has_left = member->state == NodeState::Left;
-    if (is_elsewhere && !has_left && !has_moved(now, *member, claim, out)) { return; }
-  } else if (is_elsewhere && !member->gone()) {
+  if (member->record->endpoint != claim.endpoint && !member->gone()) {
     // If the node is still there, its disk was copied, and it has to learn that.
     Dissemination::send_bare(member->record->endpoint, claim, out);
   }
@@ -265,7 +253,6 @@ void Membership::accept_alive(Instant now, Member& member, const gossip::Alive& 
   suspicions_.drop(claim.node);
   view_.table.set_record(member, record);
   member.incarnation = claim.incarnation;
-  if (record->endpoint != record_before->endpoint) { member.doubted = false; }
   view_.table.set_state(member, NodeState::Alive, now);
   guard_.accept(*record, !was_present);
   lost_.forget(claim.node);
@@ -278,22 +265,6 @@ void Membership::accept_alive(Instant now, Member& member, const gossip::Alive& 
   if (was_present && record != record_before) {
     out.notices.push_back(MemberChanged{What::Updated, record});
   }
-}
-
-/// Returns whether a member has another address now, in a view without signatures. Anybody
-/// can repeat its record, so a living member is asked to prove that it is still where it was.
-bool Membership::has_moved(Instant now, Member& member, const gossip::Alive& claim, Effects& out) {
-  const auto owner = claimed_owner(claim.meta);
-  const bool is_same = !owner.empty() && owner == claimed_owner(member.record->meta);
-  if (is_same && member.state == NodeState::Dead) { return true; }
-  if (is_same && member.state == NodeState::Suspect) { return false; }
-  if (is_same && !member.doubted) {
-    member.doubted = true;
-    handle_suspect(now, {member.incarnation, claim.node, view_.name}, out);
-    return false;
-  }
-  out.notices.push_back(NameConflict{member.record, claim.endpoint, is_same});
-  return false;
 }
 
 void Membership::handle_alive_of_self(Instant now, const gossip::Alive& claim, Effects& out) {
@@ -318,9 +289,7 @@ void Membership::handle_suspect(Instant now, const gossip::Suspect& claim, Effec
   if (member == nullptr || claim.incarnation < member->incarnation) { return; }
   if (claim.incarnation > kIncarnationMax) { return; }
   RumourQueue& rumours = dissemination_.rumours();
-  const bool is_first = !suspicions_.contains(claim.node);
-  const bool refuted_unheard = claim.incarnation > member->incarnation;
-  if (!is_first && !refuted_unheard) {
+  if (suspicions_.contains(claim.node)) {
     const bool is_news = suspicions_.accuse(claim.node, claim.from);
     if (is_news) { rumours.add(claim.node, encoded(gossip::Message(claim))); }
     return;
@@ -330,19 +299,14 @@ void Membership::handle_suspect(Instant now, const gossip::Suspect& claim, Effec
     if (!view_.leaving) { refute(now, claim.incarnation, out); }
     return;
   }
-  // Only the member itself raises its incarnation. So it has refuted the old suspicion, and this is
-  // a new one with its full time. If it counted as a further accusation, it would end the old
-  // suspicion at once.
-  suspicions_.drop(claim.node);
   rumours.add(claim.node, encoded(gossip::Message(claim)));
-  member->incarnation = claim.incarnation;
   view_.table.set_state(*member, NodeState::Suspect, now);
   const std::size_t members = view_.table.size();
   const SuspicionTimes times{.min = suspicion_min(view_.config, members),
                              .max = suspicion_max(view_.config, members),
                              .wanted = confirmations_wanted(view_.config, members)};
   suspicions_.add(claim.node, Suspicion(claim.from, times, now));
-  if (is_first) { out.notices.push_back(MemberChanged{What::Suspected, member->record}); }
+  out.notices.push_back(MemberChanged{What::Suspected, member->record});
 }
 
 void Membership::handle_dead(Instant now, const gossip::Dead& claim, Effects& out) {
@@ -385,7 +349,8 @@ void Membership::check_invariants() const {
     MURMUR_ASSERT(view_.table.find(name) == &member);
     MURMUR_ASSERT(suspicions_.contains(name) == (member.state == NodeState::Suspect));
     const NameBook::Holder* holder = member.gone() ? nullptr : names().find(name);
-    MURMUR_ASSERT(holder == nullptr || holder->key == claimed_owner(member.record->meta));
+    MURMUR_ASSERT(holder == nullptr ||
+                  holder->key == view_.genuine(*member.record)->meta.public_key);
     suspects += member.state == NodeState::Suspect ? 1 : 0;
     present += member.gone() ? 0 : 1;
   }

@@ -26,13 +26,11 @@ struct Setup {
   Config config;
   std::string name;           ///< unique in the cluster; 1 to gossip::kNameBytesMax bytes
   gossip::Endpoint endpoint;  ///< where others reach it
-  std::string meta;           ///< at most gossip::kMetaBytesMax bytes
+  NodeMeta meta;              ///< with the key of `signatures`
   /// Higher than any that the node used before: from a clock, or saved on disk. At least 1.
   std::uint32_t incarnation = 1;
   std::uint64_t seed = 0;  ///< everything random in it comes from here
-  /// Must outlive the Membership. With them, a node whose `meta` is from encode_node_meta() signs
-  /// what it says of itself, and keeps names with their keys. Null: it believes what memberlist
-  /// believes.
+  /// Required, and must outlive the Membership.
   Signatures* signatures = nullptr;
   NameBook names = {};  ///< from its last run
 };
@@ -98,21 +96,17 @@ class Membership {
   void on(Instant now, const DeviceAdmitted& input, Effects& out);
   void on(Instant now, const DeadlineReached& input, Effects& out);
 
-  // Accusations by others. They can make a member that stamps its records suspect, but no more.
+  // Accusations by others. They can make a member suspect, but no more.
   void hear_suspect(Instant now, gossip::Suspect claim, Effects& out);
   void hear_dead(Instant now, const gossip::Dead& claim, Effects& out);
-  /// Handles the report that a member has left, from a source that has no signatures.
-  void hear_has_left(Instant now, std::uint32_t incarnation, std::string_view name, Effects& out);
-  /// Returns the entry of another member if the view has signatures; else null.
-  [[nodiscard]] const Member* find_stamped(std::string_view name) const;
+  /// Returns the entry of another member, or null.
+  [[nodiscard]] const Member* find_other(std::string_view name) const;
 
   // Claims that are believed: one rule for each kind. They are compared by incarnation, which only
   // the node itself raises, so old news changes nothing.
   void handle_alive(Instant now, const gossip::Alive& claim, Effects& out);
   void accept_alive(Instant now, Member& member, const gossip::Alive& claim,
                     const RecordPtr& record, Effects& out);
-  [[nodiscard]] bool has_moved(Instant now, Member& member, const gossip::Alive& claim,
-                               Effects& out);
   void handle_alive_of_self(Instant now, const gossip::Alive& claim, Effects& out);
   void handle_suspect(Instant now, const gossip::Suspect& claim, Effects& out);
   void handle_dead(Instant now, const gossip::Dead& claim, Effects& out);

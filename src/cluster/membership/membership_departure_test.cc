@@ -1,12 +1,10 @@
 // Leaving on purpose, step by step: for good, or to another address.
 #include <gtest/gtest.h>
 
-#include <array>
 #include <string>
 #include <vector>
 
 #include "base/overloaded.h"
-#include "cluster/gossip/tags.h"
 #include "cluster/membership/rules_test_support.h"
 
 namespace murmur::membership {
@@ -19,12 +17,6 @@ using Words = std::vector<std::string>;
 
 class Departing : public Rules {
  protected:
-  Departing() : Rules(our_meta()) {}
-
-  void know(const std::string& meta) {
-    hear(gossip::Alive{3, "alice", endpoint(2), meta, {}});
-    while (core_.rumours() > 0) { pass(lan().gossip_interval); }
-  }
   /// Returns the different messages about itself that the node sends in this time, in the order in
   /// which they first appear.
   Words words_in(Duration time) {
@@ -61,7 +53,7 @@ class Departing : public Rules {
 };
 
 TEST_F(Departing, SaysGoodbyeBeforeItReturns) {
-  know(our_meta());
+  know_alice();
   tell(AddressChanged{endpoint(9)});
   EXPECT_EQ(words_in(4s), (Words{"dead", "alive at 10.0.0.9:7946"}));
   tell(LeaveWanted{});
@@ -77,84 +69,49 @@ TEST_F(Departing, EndsAtOnceIfThereIsNobodyToTell) {
   EXPECT_TRUE(told<Gone>());
 }
 
-/// Returns the metadata of a member with this identity.
-std::string meta_with_identity(char digit) {
-  const std::string key(64, digit);
-  const std::array<gossip::Tag, 2> tags{{{"app", "murmur"}, {"k", key}}};
-  return gossip::encode_tags(tags).value();
-}
-
-class Copied : public Rules {
- protected:
-  Copied() : Rules(meta_with_identity('a')) {}
-};
-
-TEST_F(Copied, ACopyIsNotMistakenForAnOldAddress) {
-  const std::string meta = meta_with_identity('a');
-  const gossip::Alive twin{500, "me", endpoint(9), meta, {}};
-  hear(twin);
-  EXPECT_FALSE(told<NameConflict>()) << "it may be this node at its address of before";
+TEST_F(Rules, AnOldAddressIsNotMistakenForACopy) {
+  const gossip::Alive earlier = alive(500, "me", 9);
   for (int minute = 0; minute < 30; ++minute) {
+    hear(earlier);
+    EXPECT_FALSE(told<NameConflict>());
     pass(60s);
-    hear(twin);
   }
-  ASSERT_TRUE(told<NameConflict>()) << "also after a long time";
-  EXPECT_TRUE(std::get<NameConflict>(out_.notices.at(0)).is_copy);
-  EXPECT_EQ(std::get<NameConflict>(out_.notices.at(0)).claimed, endpoint(9));
+  EXPECT_EQ(incarnation("me"), 501U);
 }
 
-TEST_F(Copied, ACopyThatOutbidsThisNodeIsToldAtOnce) {
-  hear(gossip::Alive{500, "me", endpoint(9), meta_with_identity('a'), {}});
+TEST_F(Rules, ACopyThatOutbidsThisNodeIsToldAtOnce) {
+  hear(alive(500, "me", 9));
   pass(10s);
-  hear(gossip::Alive{900, "me", endpoint(9), meta_with_identity('a'), {}});
+  hear(alive(900, "me", 9));
   ASSERT_TRUE(told<NameConflict>());
+  EXPECT_TRUE(std::get<NameConflict>(out_.notices.at(0)).is_copy);
   ASSERT_EQ(out_.actions.size(), 1U);
   EXPECT_EQ(std::get<SendDatagram>(out_.actions.at(0)).to, endpoint(9));
   EXPECT_GT(incarnation("me"), 900U);
-  hear(gossip::Alive{1000, "me", endpoint(9), meta_with_identity('a'), {}});
+  hear(alive(1000, "me", 9));
   EXPECT_TRUE(told<NameConflict>());
   EXPECT_TRUE(out_.actions.empty()) << "or the two would never be silent";
 }
 
-TEST_F(Copied, TwoCopiesAreNotMistakenForTwoNodesWithOneName) {
-  hear(gossip::Alive{3, "alice", endpoint(2), meta_with_identity('b'), {}});
-  hear(gossip::Alive{4, "alice", endpoint(3), meta_with_identity('b'), {}});
-  EXPECT_FALSE(told<NameConflict>()) << "it may have moved";
-  hear(gossip::Alive{5, "alice", endpoint(2), meta_with_identity('b'), {}});  // it has not
-  hear(gossip::Alive{6, "alice", endpoint(3), meta_with_identity('b'), {}});
-  ASSERT_TRUE(told<NameConflict>());
-  EXPECT_TRUE(std::get<NameConflict>(out_.notices.at(0)).is_copy);
-  hear(gossip::Alive{7, "alice", endpoint(3), meta_with_identity('c'), {}});
-  EXPECT_FALSE(std::get<NameConflict>(out_.notices.at(0)).is_copy);
-}
-
-TEST_F(Copied, AMemberThatReturnsAtAnotherAddressIsTakenBackSoon) {
-  const std::string meta = meta_with_identity('b');
-  hear(gossip::Alive{3, "alice", endpoint(2), meta, {}});
-  int seconds = 0;
-  for (; seconds < 60; ++seconds) {
-    hear(gossip::Alive{9, "alice", endpoint(3), meta, {}});
-    EXPECT_FALSE(told<NameConflict>()) << "nobody answers at the old address";
-    const bool is_back =
-        told<MemberChanged>() && std::get<MemberChanged>(out_.notices.at(0)).what == What::Joined;
-    if (is_back) { break; }
-    pass(1s);
-  }
-  EXPECT_EQ(std::get<MemberChanged>(out_.notices.at(0)).record->endpoint, endpoint(3));
-  EXPECT_LE(seconds, 6);
+TEST_F(Rules, AMemberThatReturnsAtAnotherAddressIsTakenBackAtOnce) {
+  know_alice(3);
+  hear(alive(9, "alice", 3));
+  EXPECT_FALSE(told<NameConflict>());
+  EXPECT_EQ(core_.find("alice")->record->endpoint, endpoint(3));
+  EXPECT_EQ(std::get<SendDatagram>(out_.actions.at(0)).to, endpoint(2)) << "a copy may be there";
 }
 
 TEST_F(Departing, TheIncarnationRises) {
-  know(our_meta());
+  know_alice();
   const std::uint32_t before = core_.incarnation();
   tell(AddressChanged{endpoint(9)});
   (void)words_in(4s);
-  EXPECT_EQ(core_.incarnation(), before + 1);
+  EXPECT_EQ(core_.incarnation(), before + 2) << "for the goodbye, and for the return";
   EXPECT_EQ(core_.find("me")->record->endpoint, endpoint(9));
 }
 
 TEST_F(Departing, TheSameAddressIsNoChange) {
-  know(our_meta());
+  know_alice();
   tell(AddressChanged{endpoint(1)});
   EXPECT_EQ(words_in(4s), Words());
 }
@@ -171,7 +128,7 @@ TEST_F(Departing, IsInNoViewWhileItMoves) {
     }
     return std::pair(own, others);
   };
-  know(our_meta());
+  know_alice();
   tell(AddressChanged{endpoint(9)});
   EXPECT_EQ(names_in_view(), std::pair(std::size_t{0}, std::size_t{1}));
   (void)words_in(4s);
@@ -179,7 +136,7 @@ TEST_F(Departing, IsInNoViewWhileItMoves) {
 }
 
 TEST_F(Departing, DoesNotAccuseTheProbedMemberBecauseOfTheMove) {
-  know(our_meta());
+  know_alice();
   bool asked = false;
   for (int i = 0; i < 20 && !asked; ++i) {
     pass(100ms);
@@ -227,6 +184,7 @@ TEST(MovingMember, IsSeenAliveAtItsNewAddressAndNeverFailed) {
   for (const std::size_t members : {2U, 5U, 100U}) {
     Cluster cluster(lan());
     cluster.grow(members);
+    ASSERT_TRUE(cluster.run_until([&] { return cluster[1].rumours() == 0; }, 60s)) << members;
     cluster.move(1, endpoint(777));
     ASSERT_TRUE(cluster.run_until([&] { return is_back(cluster, 1); }, 6s)) << members;
     cluster.run_for(60s);
@@ -239,7 +197,6 @@ TEST(MovingMember, IsSeenAliveAtItsNewAddressAndNeverFailed) {
 TEST(MovingMember, IsNotTakenForFailedIfATenthOfAllPacketsIsLost) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     Cluster cluster(lan(), seed);
-    cluster.meta = our_meta();
     cluster.grow(100);
     cluster.loss = 0.1;
     cluster.move(1, endpoint(777));

@@ -1,4 +1,4 @@
-// The load in acks reaches murmur nodes, and nobody else.
+// The load in acks reaches members, and nobody else.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -11,18 +11,12 @@
 namespace murmur::membership {
 namespace {
 
-/// A node that knows alice, a murmur node, and an agent.
+/// A node that knows alice, and has heard an agent of Serf.
 class Load : public Rules {
  protected:
-  Load() : Rules(our_meta()) {
-    const std::string ours = our_meta();
-    hear(gossip::Alive{3, "alice", endpoint(2), ours, {}});
-    hear(gossip::Alive{3,
-                       "agent",
-                       endpoint(3),
-                       "\xff\x81\xa3"
-                       "app\xa4serf",
-                       {}});
+  Load() {
+    hear(alive(3, "alice", 2));
+    hear(gossip::Alive{3, "agent", endpoint(3), "\xff\x80", {}});
     tell(LoadChanged{"busy"});
   }
 
@@ -77,7 +71,7 @@ class Load : public Rules {
   std::vector<std::string> names_;
 };
 
-TEST_F(Load, GoesToMurmurNodesWithTheAck) {
+TEST_F(Load, GoesToMembersWithTheAck) {
   hear(ping_of("alice", 2));
   EXPECT_EQ(answered(), "busy");
   tell(VisitHeard{VisitId{1}, ping_of("alice", 2)});
@@ -100,9 +94,7 @@ TEST_F(Load, IsForgottenWhenThereIsNone) {
   EXPECT_EQ(answered(), "");
 }
 
-TEST_F(Load, OfAMurmurNodeIsReported) { EXPECT_EQ(told_when_answering("alice", "idle"), "idle"); }
-
-TEST_F(Load, OfAnAgentIsNotReported) { EXPECT_EQ(told_when_answering("agent", "\x01\x84"), ""); }
+TEST_F(Load, OfAMemberIsReported) { EXPECT_EQ(told_when_answering("alice", "idle"), "idle"); }
 
 TEST_F(Load, BeyondItsLengthIsDropped) {
   EXPECT_EQ(told_when_answering("alice", std::string(kLoadBytesMax, 'x')).size(), kLoadBytesMax);
@@ -134,7 +126,6 @@ TEST_F(Load, ComesOverTheStreamToo) {
 
 TEST(LoadInACluster, ReachesAllMembersByProbesAlone) {
   Cluster cluster(lan());
-  cluster.meta = our_meta();
   cluster.grow(4);
   for (std::size_t i = 0; i < cluster.size(); ++i) {
     cluster.tell(i, LoadChanged{"load of " + cluster.name(i)});

@@ -1,7 +1,6 @@
 // Members that sign what they say, and a liar that has the cluster's key and has heard everything.
 #include <gtest/gtest.h>
 
-#include <deque>
 #include <functional>
 #include <string>
 #include <vector>
@@ -28,8 +27,6 @@ std::string record_by(char key, std::string_view name, std::optional<Stamp> stam
 }
 
 class SignedCluster : public testing::Test {
-  std::deque<Checksums> signers_;  // declared first: the cluster refers to them
-
  protected:
   SignedCluster() {
     cluster_.listener = [this](std::size_t from, const std::string& bytes) {
@@ -43,10 +40,8 @@ class SignedCluster : public testing::Test {
 
   /// Starts a node that joins through the first one. Its incarnation follows the clock.
   std::size_t start(const std::string& name, char key, std::uint16_t address, NameBook names = {}) {
-    cluster_.meta = record_by(key, name);
     cluster_.incarnation = clock();
-    Signatures* const signatures = &signers_.emplace_back(key);
-    const std::size_t node = cluster_.add(endpoint(address), name, signatures, std::move(names));
+    const std::size_t node = cluster_.add(endpoint(address), name, key, std::move(names));
     cluster_.tell(node, JoinWanted{{endpoint(address == 1 ? 2 : 1)}});
     return node;
   }
@@ -214,7 +209,10 @@ TEST_F(SignedCluster, RecordingsOfAnEarlierRunDoNotKeepAMemberOut) {
 
 TEST_F(SignedCluster, NobodyJoinsWithoutASignedStamp) {
   const Stamp stamp{clock(), endpoint(66)};
-  for (const std::string& meta : {std::string(), our_meta(), record_by('n', "new")}) {
+  for (const std::string& meta : {std::string(),
+                                  std::string("\xff\x81\xa3"
+                                              "app\xa6murmur"),
+                                  record_by('n', "new")}) {
     lie(gossip::Alive{stamp.incarnation, "new", stamp.endpoint, meta, {}});
     EXPECT_EQ(cluster_[kAttic].find("new"), nullptr);
   }
@@ -246,10 +244,8 @@ TEST_F(SignedCluster, ADeathIsStillSeenInSeconds) {
 
 TEST_F(SignedCluster, AMemberThatLostItsCounterAndItsClockComesBack) {
   stop(kPi);
-  Checksums own('p');
-  cluster_.meta = record_by('p', "pi");
   cluster_.incarnation = 1;
-  cluster_.tell(cluster_.add(endpoint(3), "pi", &own), JoinWanted{{endpoint(1)}});
+  cluster_.tell(cluster_.add(endpoint(3), "pi", 'p'), JoinWanted{{endpoint(1)}});
   EXPECT_TRUE(cluster_.run_until([&] { return pi_is('p'); }, 2s));
 }
 

@@ -19,11 +19,11 @@ using What = MemberChanged::What;
 TEST_F(Rules, NewsIsSentAtOnceAndThenOncePerInterval) {
   know_alice(3);
   pass(lan().gossip_interval);
-  hear(Alive{4, "alice", endpoint(2), "other", {}});
+  hear(alive(4, "alice", 2, "other"));
   pass(Duration(0));
   EXPECT_EQ(out_.actions.size(), 1U);
   pass(lan().gossip_interval);  // the second round comes within it
-  hear(Alive{5, "alice", endpoint(2), "another", {}});
+  hear(alive(5, "alice", 2, "another"));
   pass(Duration(0));
   EXPECT_TRUE(out_.actions.empty());
 }
@@ -31,36 +31,39 @@ TEST_F(Rules, NewsIsSentAtOnceAndThenOncePerInterval) {
 // Claims that a member is alive.
 
 TEST_F(Rules, AnUnknownNodeIsAcceptedAndPassedOn) {
-  hear(Alive{1, "alice", endpoint(2), "a", {}});
+  hear(alive(1, "alice", 2));
   EXPECT_EQ(state(), NodeState::Alive);
   EXPECT_TRUE(told(What::Joined));
   EXPECT_EQ(core_.rumours(), 1U);
 }
 
 TEST_F(Rules, NoNodeIsAcceptedAtIncarnationZero) {
-  hear(Alive{0, "alice", endpoint(2), "a", {}});
+  hear(alive(0, "alice", 2));
   EXPECT_EQ(state(), std::nullopt);
 }
 
 TEST_F(Rules, OldNewsOfTheLivingChangesNothing) {
   know_alice(3);
-  hear(Alive{3, "alice", endpoint(2), "other", {}});
-  hear(Alive{2, "alice", endpoint(2), "other", {}});
-  EXPECT_EQ(core_.find("alice")->record->meta, "a");
+  hear(alive(3, "alice", 2, "other"));
+  hear(alive(2, "alice", 2, "other"));
+  EXPECT_EQ(model_of("alice"), "");
   EXPECT_EQ(core_.rumours(), 0U);
 }
 
 TEST_F(Rules, NewMetadataIsAcceptedAndReported) {
   know_alice(3);
-  hear(Alive{4, "alice", endpoint(2), "other", {}});
-  EXPECT_EQ(core_.find("alice")->record->meta, "other");
+  hear(alive(4, "alice", 2, "other"));
+  EXPECT_EQ(model_of("alice"), "other");
   EXPECT_TRUE(told(What::Updated));
   EXPECT_EQ(core_.rumours(), 1U);
 }
 
-TEST_F(Rules, ANameAtAnotherAddressIsAConflict) {
+TEST_F(Rules, ANameWithAnotherKeyAtAnotherAddressIsAConflict) {
   know_alice(3);
-  hear(Alive{9, "alice", endpoint(8), "a", {}});
+  Checksums other('x');
+  const std::string record =
+      encode_node_meta("alice", meta_of(other), other, Stamp{9, endpoint(8)});
+  hear(Alive{9, "alice", endpoint(8), record, {}});
   EXPECT_EQ(core_.find("alice")->record->endpoint, endpoint(2));
   EXPECT_EQ(incarnation(), 3U);
   EXPECT_TRUE(told<NameConflict>());
@@ -69,8 +72,8 @@ TEST_F(Rules, ANameAtAnotherAddressIsAConflict) {
 
 TEST_F(Rules, AMemberThatLeftMayReturnAtAnotherAddress) {
   know_alice(3);
-  hear(Dead{3, "alice", "alice"});
-  hear(Alive{4, "alice", endpoint(8), "a", {}});
+  hear(goodbye(3, "alice"));
+  hear(alive(4, "alice", 8));
   EXPECT_EQ(state(), NodeState::Alive);
   EXPECT_EQ(core_.find("alice")->record->endpoint, endpoint(8));
   EXPECT_TRUE(told(What::Joined));
@@ -79,7 +82,7 @@ TEST_F(Rules, AMemberThatLeftMayReturnAtAnotherAddress) {
 TEST_F(Rules, AHigherIncarnationClearsASuspicion) {
   know_alice(3);
   hear(Suspect{3, "alice", "bob"});
-  hear(Alive{4, "alice", endpoint(2), "a", {}});
+  hear(alive(4, "alice", 2));
   EXPECT_EQ(state(), NodeState::Alive);
   EXPECT_TRUE(told(What::Recovered));
   hear(Suspect{3, "alice", "bob"});
@@ -89,17 +92,17 @@ TEST_F(Rules, AHigherIncarnationClearsASuspicion) {
 TEST_F(Rules, TheSameIncarnationDoesNotClearASuspicion) {
   know_alice(3);
   hear(Suspect{3, "alice", "bob"});
-  hear(Alive{3, "alice", endpoint(2), "a", {}});
+  hear(alive(3, "alice", 2));
   EXPECT_EQ(state(), NodeState::Suspect);
 }
 
 TEST_F(Rules, AFloodOfNamesIsBounded) {
   Config small = lan();
   small.members_max = 10;
-  Membership core({small, "me", endpoint(1), "", 1, 7}, pool_);
+  Membership core = started(small);
   for (int i = 0; i < 100; ++i) {
     const std::string name = "stranger-" + std::to_string(i);
-    const std::vector<gossip::Message> claim{Alive{1, name, endpoint(2), "", {}}};
+    const std::vector<gossip::Message> claim{alive(1, name, 2)};
     core.step(now_, DatagramHeard{endpoint(2), claim}, out_);
   }
   EXPECT_EQ(core.members().size(), 10U);
@@ -157,8 +160,8 @@ TEST_F(Rules, AnotherStreamFailureDoesNotSpeedUpSuspicion) {
   EXPECT_EQ(core_.awareness(), 1U);
 }
 
-TEST_F(Rules, AMissedRefutationGivesASuspectItsFullTimeAgain) {
-  for (const char* name : {"bob", "carol", "dave"}) { hear(Alive{1, name, endpoint(9), "", {}}); }
+TEST_F(Rules, AccusationsAfterAMissedRefutationDoNotShortenASuspectsTime) {
+  for (const char* name : {"bob", "carol", "dave"}) { hear(alive(1, name, 9)); }
   know_alice(3);
   hear(Suspect{3, "alice", "bob"});
   pass(8s);  // longer than the wait with three accusers, shorter than with two
@@ -166,7 +169,7 @@ TEST_F(Rules, AMissedRefutationGivesASuspectItsFullTimeAgain) {
   // Incarnation 4: alice has refuted the old suspicion, but this node missed it.
   hear(Suspect{4, "alice", "carol"});
   hear(Suspect{4, "alice", "dave"});
-  EXPECT_EQ(incarnation(), 4U);
+  EXPECT_EQ(incarnation(), 3U);
   pass(1s);
   EXPECT_EQ(state(), NodeState::Suspect);
   pass(24s);
@@ -175,24 +178,24 @@ TEST_F(Rules, AMissedRefutationGivesASuspectItsFullTimeAgain) {
 
 TEST_F(Rules, ASuspicionOfTheDeadIsIgnored) {
   know_alice(3);
-  hear(Dead{3, "alice", "bob"});
+  lose_alice();
   hear(Suspect{5, "alice", "bob"});
   EXPECT_EQ(state(), NodeState::Dead);
 }
 
 // Claims that a member is dead.
 
-TEST_F(Rules, ADeathIsAcceptedAndPassedOn) {
+TEST_F(Rules, ADeathIsPassedOnAsASuspicion) {
   know_alice(3);
   hear(Dead{3, "alice", "bob"});
-  EXPECT_EQ(state(), NodeState::Dead);
-  EXPECT_TRUE(told(What::Failed));
+  EXPECT_EQ(state(), NodeState::Suspect);
+  EXPECT_TRUE(told(What::Suspected));
   EXPECT_EQ(core_.rumours(), 1U);
 }
 
 TEST_F(Rules, AMemberThatAnnouncesItsOwnDeathHasLeft) {
   know_alice(3);
-  hear(Dead{3, "alice", "alice"});
+  hear(goodbye(3, "alice"));
   EXPECT_EQ(state(), NodeState::Left);
   EXPECT_TRUE(told(What::Left));
 }
@@ -205,7 +208,7 @@ TEST_F(Rules, AnOldDeathIsIgnored) {
 
 TEST_F(Rules, ASecondDeathIsIgnored) {
   know_alice(3);
-  hear(Dead{3, "alice", "bob"});
+  lose_alice();
   hear(Dead{4, "alice", "carol"});
   EXPECT_EQ(state(), NodeState::Dead);
   EXPECT_FALSE(told(What::Failed));
@@ -213,7 +216,7 @@ TEST_F(Rules, ASecondDeathIsIgnored) {
 
 TEST_F(Rules, AMemberThatLeftCannotFail) {
   know_alice(3);
-  hear(Dead{3, "alice", "alice"});
+  hear(goodbye(3, "alice"));
   hear(Dead{4, "alice", "bob"});
   EXPECT_EQ(state(), NodeState::Left);
   EXPECT_FALSE(told(What::Failed));
@@ -221,15 +224,13 @@ TEST_F(Rules, AMemberThatLeftCannotFail) {
 
 TEST_F(Rules, AFailedMemberMayLeaveAndReturnAtAnotherAddress) {
   know_alice(3);
-  hear(Dead{3, "alice", "bob"});
-  hear(Alive{4, "alice", endpoint(8), "a", {}});
-  EXPECT_TRUE(told<NameConflict>()) << "it could be anybody";
+  lose_alice();
   while (core_.rumours() > 0) { pass(lan().gossip_interval); }
-  hear(Dead{3, "alice", "alice"});
+  hear(goodbye(3, "alice"));
   EXPECT_EQ(state(), NodeState::Left);
   EXPECT_TRUE(told(What::Left));
   EXPECT_EQ(core_.rumours(), 1U) << "others may hold her for failed, too";
-  hear(Alive{4, "alice", endpoint(8), "a", {}});
+  hear(alive(4, "alice", 8));
   EXPECT_EQ(state(), NodeState::Alive);
   EXPECT_EQ(core_.find("alice")->record->endpoint, endpoint(8));
 }
@@ -263,10 +264,8 @@ TEST_F(Rules, AnAccuserThatMissedARefutationGetsItAgain) {
 }
 
 TEST_F(Rules, ASuspectIsPingedOnceMoreBeforeItIsDead) {
-  for (std::uint16_t i = 100; i < 130; ++i) {
-    hear(Alive{1, std::to_string(i), endpoint(i), "", {}});
-  }
-  know_alice(3);
+  for (std::uint16_t i = 100; i < 130; ++i) { hear(alive(1, std::to_string(i), i)); }
+  hear(alive(3, "alice", 2));
   for (const char* accuser : {"101", "102", "103"}) { hear(Suspect{3, "alice", accuser}); }
   std::size_t asked = 0;
   while (state() == NodeState::Suspect) {
@@ -288,23 +287,23 @@ TEST_F(Rules, TheOwnDeathIsDenied) {
 }
 
 TEST_F(Rules, TheNodesOwnClaimNeedsNoAnswer) {
-  hear(Alive{5, "me", endpoint(1), "meta", {}});
+  hear(alive(5, "me", 1));
   EXPECT_EQ(incarnation("me"), 5U);
   EXPECT_EQ(core_.rumours(), 0U);
 }
 
 TEST_F(Rules, AForgedClaimAboutTheNodeIsOutbid) {
-  hear(Alive{8, "me", endpoint(1), "forged", {}});
+  hear(alive(8, "me", 1, "forged"));
   EXPECT_EQ(incarnation("me"), 9U);
-  EXPECT_EQ(core_.find("me")->record->meta, "meta");
+  EXPECT_EQ(model_of("me"), "");
 }
 
 TEST_F(Rules, AnotherNodeOfTheSameNameIsNotOutbidForEver) {
   for (std::uint32_t round = 0; round < 10; ++round) {
-    hear(Alive{10 + 10 * round, "me", endpoint(9), "twin", {}});
+    hear(alive(10 + 10 * round, "me", 9, "twin"));
     pass(5s);
   }
-  hear(Alive{500, "me", endpoint(9), "twin", {}});
+  hear(alive(500, "me", 9, "twin"));
   EXPECT_TRUE(told<NameConflict>());
   EXPECT_EQ(core_.find("me")->record->endpoint, endpoint(1));
 }
@@ -322,23 +321,29 @@ TEST_F(Rules, ForgedIncarnationsCannotPreventARefutation) {
   for (const std::string_view name : {"me", "alice"}) {
     hear(Suspect{UINT32_MAX, name, "eve"});
     hear(Dead{UINT32_MAX, name, "eve"});
-    hear(Alive{UINT32_MAX, name, endpoint(name == "me" ? 1 : 2), "forged", {}});
+    hear(alive(UINT32_MAX, name, name == "me" ? 1 : 2, "forged"));
   }
   EXPECT_EQ(incarnation("me"), 5U);
   EXPECT_EQ(incarnation("alice"), 3U);
+  hear(alive(4, "alice", 2));
   EXPECT_EQ(state("alice"), NodeState::Alive);
 }
 
 TEST_F(Rules, TheReturnIsAnnouncedAfterTheDeparture) {
-  hear(Alive{9, "me", endpoint(9), "meta", {}});
+  tell(AddressChanged{endpoint(9)});
   hear(Suspect{20, "me", "bob"});  // neither this nor new metadata may overtake the departure
-  core_.step(now_, MetaChanged{"new"}, out_);
+  tell(MetaChanged{meta_of(signer_, "new")});
   EXPECT_EQ(core_.rumours(), 0U);
   know_alice(3);
   pass(6s);
-  EXPECT_EQ(core_.find("me")->record->meta, "new");
+  EXPECT_EQ(model_of("me"), "new");
   EXPECT_GT(incarnation("me"), 20U);
   EXPECT_FALSE(told<NameConflict>());
+}
+
+TEST_F(Rules, TheSameMetadataIsNoNews) {
+  tell(MetaChanged{meta_of(signer_)});
+  EXPECT_EQ(incarnation("me"), 5U);
 }
 
 // Limits for strangers.
@@ -365,19 +370,17 @@ TEST_F(Rules, AStrangersPingUsesUpNoRumours) {
 TEST_F(Rules, AFullTableForgetsGoneMembersFirst) {
   Config small = lan();
   small.members_max = 4;
-  Membership core({small, "me", endpoint(1), "", 1, 7}, pool_);
+  Membership core = started(small);
   const auto hear_of = [&](const gossip::Message& message) {
     const std::vector<gossip::Message> one{message};
     core.step(now_, DatagramHeard{endpoint(2), one}, out_);
   };
-  for (const std::string_view name : {"a", "b", "c"}) {
-    hear_of(Alive{1, name, endpoint(2), "", {}});
-  }
-  hear_of(Alive{1, "late", endpoint(3), "", {}});
+  for (const std::string_view name : {"a", "b", "c"}) { hear_of(alive(1, name, 2)); }
+  hear_of(alive(1, "late", 3));
   EXPECT_EQ(core.find("late"), nullptr);
-  hear_of(Dead{1, "b", "a"});
+  hear_of(goodbye(1, "b"));
   now_ = now_ + 1s;
-  hear_of(Alive{1, "late", endpoint(3), "", {}});
+  hear_of(alive(1, "late", 3));
   EXPECT_NE(core.find("late"), nullptr);
   EXPECT_EQ(core.find("b"), nullptr);
   out_.clear();
@@ -389,7 +392,7 @@ TEST_F(Rules, ARemovedMemberCountsAsOneThatHasLeft) {
   know_alice(3);
   tell(MemberRemoved{"alice"});
   EXPECT_EQ(state("alice"), NodeState::Left);
-  hear(Alive{3, "alice", endpoint(2), "a", {}});
+  hear(alive(3, "alice", 2));
   EXPECT_EQ(state("alice"), NodeState::Left) << "old news";
   tell(MemberRemoved{"nobody"});
   tell(MemberRemoved{"me"});
@@ -398,7 +401,7 @@ TEST_F(Rules, ARemovedMemberCountsAsOneThatHasLeft) {
 
 TEST_F(Rules, AMemberThatFailedCanBeRemovedToo) {
   know_alice(3);
-  hear(gossip::Dead{3, "alice", "bob"});
+  lose_alice();
   ASSERT_EQ(state("alice"), NodeState::Dead);
   tell(MemberRemoved{"alice"});
   EXPECT_EQ(state("alice"), NodeState::Left);
@@ -408,8 +411,9 @@ TEST_F(Rules, AMemberThatFailedCanBeRemovedToo) {
 
 TEST_F(Rules, ADeathInAnothersViewIsOnlyASuspicion) {
   know_alice(3);
-  const gossip::PushPull view{.nodes = {{"alice", endpoint(2), "a", 3, NodeState::Dead, {}},
-                                        {"bob", endpoint(3), "b", 2, NodeState::Alive, {}}}};
+  const gossip::PushPull view{
+      .nodes = {{"alice", endpoint(2), "a", 3, NodeState::Dead, {}},
+                {"bob", endpoint(3), alive(2, "bob", 3).meta, 2, NodeState::Alive, {}}}};
   core_.step(now_, VisitHeard{VisitId{1}, view}, out_);
   EXPECT_EQ(state("alice"), NodeState::Suspect);
   EXPECT_EQ(state("bob"), NodeState::Alive);
@@ -418,10 +422,12 @@ TEST_F(Rules, ADeathInAnothersViewIsOnlyASuspicion) {
 TEST_F(Rules, ANodeWithAnotherProtocolIsIgnored) {
   gossip::Versions strange;
   strange.delegate_min = strange.delegate_max = strange.delegate = 0;
-  hear(Alive{1, "eve", endpoint(3), "e", strange});
+  const std::string_view eve = alive(1, "eve", 3).meta;
+  hear(Alive{1, "eve", endpoint(3), eve, strange});
   EXPECT_EQ(state("eve"), std::nullopt);
-  const gossip::PushPull view{.nodes = {{"alice", endpoint(2), "a", 3, NodeState::Alive, {}},
-                                        {"eve", endpoint(3), "e", 1, NodeState::Alive, strange}}};
+  const gossip::PushPull view{
+      .nodes = {{"alice", endpoint(2), alive(3, "alice", 2).meta, 3, NodeState::Alive, {}},
+                {"eve", endpoint(3), eve, 1, NodeState::Alive, strange}}};
   core_.step(now_, VisitHeard{VisitId{1}, view}, out_);
   EXPECT_EQ(state("alice"), NodeState::Alive);
   EXPECT_EQ(state("eve"), std::nullopt);

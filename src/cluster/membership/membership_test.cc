@@ -99,10 +99,10 @@ TEST(Membership, MetadataReachesAll) {
   Cluster cluster(lan());
   cluster.grow(5);
   const Instant changed = cluster.now();
-  cluster.tell(1, MetaChanged{"new"});
+  cluster.tell(1, MetaChanged{meta_of(Checksums(cluster.name(1)), "new")});
   const auto known = [&] {
     for (std::size_t i = 0; i < cluster.size(); ++i) {
-      if (cluster[i].find(cluster.name(1))->record->meta != "new") { return false; }
+      if (!cluster[i].find(cluster.name(1))->record->meta.contains("new")) { return false; }
     }
     return true;
   };

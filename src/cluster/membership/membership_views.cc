@@ -67,15 +67,10 @@ void Membership::merge(Instant now, const NodeEntry& entry, Effects& out) {
     }
     presence_.recall(claim);
   }
-  switch (entry.state) {
-    case NodeState::Alive: return handle_alive(now, claim, out);
-    case NodeState::Left: return hear_has_left(now, entry.incarnation, entry.name, out);
-    // A death in another's view counts only as a suspicion, so that a living member has time to
-    // refute.
-    case NodeState::Dead:
-    case NodeState::Suspect:
-      return hear_suspect(now, {entry.incarnation, entry.name, view_.name}, out);
-  }
+  if (entry.state == NodeState::Alive) { return handle_alive(now, claim, out); }
+  // A death or a goodbye in another's view is not signed. It counts only as a suspicion, so that a
+  // living member has time to refute.
+  hear_suspect(now, {entry.incarnation, entry.name, view_.name}, out);
 }
 
 void Membership::sync(Instant now, Effects& out) {

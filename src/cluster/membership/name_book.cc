@@ -115,13 +115,11 @@ void NameBook::read_line(std::string_view line) {
 bool NameGuard::is_old_news(const Member& entry, const gossip::Alive& claim) const {
   if (claim.incarnation > entry.incarnation) { return false; }
   const Record& known = *entry.record;
-  if (view_.signatures == nullptr || claim.meta == known.meta) { return true; }
-  return claimed_owner(claim.meta) == claimed_owner(known.meta);
+  return claim.meta == known.meta || claimed_owner(claim.meta) == claimed_owner(known.meta);
 }
 
 NameGuard::Verdict NameGuard::judge(Instant now, const gossip::Alive& claim,
                                     const RecordPtr& record, Effects& out) {
-  if (view_.signatures == nullptr) { return Verdict::Ordinary; }
   const SignedMeta* const claimed = view_.genuine(*record);
   if (claimed == nullptr || claimed->stamp != Stamp{claim.incarnation, claim.endpoint}) {
     return Verdict::Refuse;
@@ -170,9 +168,9 @@ bool NameGuard::is_present(std::string_view name) const {
 bool NameGuard::is_signed(const Member& member, const gossip::Dead& goodbye) const {
   const SignedMeta* const read = view_.genuine(*member.record);
   return read != nullptr && !goodbye.signature.empty() &&
-         view_.signatures->verify(read->meta.public_key,
-                                  goodbye_text(goodbye.node, goodbye.incarnation),
-                                  goodbye.signature);
+         view_.signatures.verify(read->meta.public_key,
+                                 goodbye_text(goodbye.node, goodbye.incarnation),
+                                 goodbye.signature);
 }
 
 bool NameGuard::is_signed(const Handover& handover) const {
@@ -182,11 +180,10 @@ bool NameGuard::is_signed(const Handover& handover) const {
   } else if (const NameBook::Holder* signer = book_.find(handover.signer)) {
     key = signer->key;
   }
-  return !key.empty() && view_.signatures->verify(key, handover.text(), handover.signature);
+  return !key.empty() && view_.signatures.verify(key, handover.text(), handover.signature);
 }
 
 void NameGuard::hear(const Handover& handover, Effects& out) {
-  if (view_.signatures == nullptr) { return; }
   // Only its holder can free a name.
   const bool frees = handover.key.empty();
   if (frees && handover.signer != handover.name) { return; }
@@ -252,12 +249,11 @@ Handover NameGuard::issue(std::string_view name, std::string key, std::uint32_t 
     time = std::max(time, std::min(last->time, kIncarnationMax) + 1);
   }
   Handover handover{std::string(name), std::move(key), time, view_.name, {}};
-  handover.signature = view_.signatures->sign(handover.text());
+  handover.signature = view_.signatures.sign(handover.text());
   return handover;
 }
 
 std::string NameGuard::resignation() const {
-  if (view_.signatures == nullptr) { return {}; }
   return encode_note(issue(view_.name, {}, view_.self().incarnation));
 }
 

@@ -72,7 +72,7 @@ class NameBook {
 };
 
 /// Keeps each name with its key: judges the records of others by their signatures, and carries out
-/// handovers. In a view without signatures it has no opinion.
+/// handovers.
 class NameGuard {
  public:
   /// The time in which an admitted device has to appear.
@@ -80,9 +80,8 @@ class NameGuard {
 
   enum class Verdict : std::uint8_t {
     Refuse,
-    Doubt,     ///< refuse it, and suspect the entry: its node may no longer be at its address
-    Ordinary,  ///< the view has no signatures, so memberlist's rules decide
-    Replace,   ///< it replaces the entry, whatever that one's address and incarnation are
+    Doubt,    ///< refuse it, and suspect the entry: its node may no longer be at its address
+    Replace,  ///< it replaces the entry, whatever that one's address and incarnation are
   };
 
   /// `view` and `dissemination` must outlive it.
@@ -105,7 +104,7 @@ class NameGuard {
   void hear(const Handover& handover, Effects& out);
   void expect(Instant now, const DeviceAdmitted& device);
   void free(std::string_view name) { book_.forget(name); }
-  /// Returns the note with which this node gives up its own name; empty if it cannot sign.
+  /// Returns the note with which this node gives up its own name.
   [[nodiscard]] std::string resignation() const;
 
   [[nodiscard]] const NameBook& book() const { return book_; }

@@ -24,30 +24,20 @@ constexpr Duration kRefusalsCountFor = std::chrono::minutes(1);
 
 void Presence::start() {
   proven_ = view_.self().incarnation;
-  read_facts(view_.self().record->meta);
   renew(proven_);
-}
-
-void Presence::read_facts(const std::string& meta) {
-  meta_ = meta;
-  if (view_.signatures == nullptr) { return; }
-  const auto read = decode_node_meta(view_.name, meta, *view_.signatures);
-  facts_ = read && read->genuine ? std::optional(read->meta) : std::nullopt;
 }
 
 void Presence::renew(std::uint32_t incarnation, gossip::Endpoint endpoint) {
   Member& own = view_.self();
-  const Stamp stamp{incarnation, endpoint};
   const std::string meta =
-      facts_ ? encode_node_meta(view_.name, *facts_, *view_.signatures, stamp) : meta_;
+      encode_node_meta(view_.name, facts_, view_.signatures, Stamp{incarnation, endpoint});
   view_.table.set_record(own, view_.pool.get({view_.name, endpoint, meta, own.record->versions}));
   own.incarnation = incarnation;
 }
 
 std::optional<SignedMeta> Presence::signed_by_self(const gossip::Alive& claim) const {
-  if (!facts_) { return std::nullopt; }
-  auto read = decode_node_meta(view_.name, claim.meta, *view_.signatures);
-  const bool is_own = read && read->genuine && read->meta.public_key == facts_->public_key;
+  auto read = decode_node_meta(view_.name, claim.meta, view_.signatures);
+  const bool is_own = read && read->genuine && read->meta.public_key == facts_.public_key;
   return is_own ? read : std::nullopt;
 }
 
@@ -62,7 +52,7 @@ void Presence::recall(const gossip::Alive& claim) {
 
 bool Presence::is_plausible(Instant now, std::uint32_t incarnation) const {
   const auto grown = static_cast<std::uint64_t>(now.since_start() / kLeapGrowsEvery);
-  return !facts_ || incarnation < proven_ + kLeapMax + grown;
+  return incarnation < proven_ + kLeapMax + grown;
 }
 
 gossip::Message Presence::own_claim() const {
@@ -80,10 +70,12 @@ void Presence::announce() {
   dissemination_.rumours().add(view_.name, encoded(own_claim()));
 }
 
-void Presence::describe(const std::string& meta) {
-  MURMUR_ASSERT(meta.size() <= gossip::kMetaBytesMax);
-  if (view_.leaving || meta == meta_) { return; }
-  read_facts(meta);
+void Presence::describe(const NodeMeta& meta) {
+  const Member& own = view_.self();
+  const Stamp stamp{own.incarnation, own.record->endpoint};
+  if (view_.leaving) { return; }
+  if (encode_node_meta(view_.name, meta, view_.signatures, stamp) == own.record->meta) { return; }
+  facts_ = meta;
   renew(next_incarnation(0));
   announce();
 }
@@ -113,30 +105,22 @@ void Presence::handle_namesake(Instant now, const gossip::Alive& claim, Effects&
     out.notices.push_back(NameConflict{own.record, claim.endpoint});
     return;
   }
-  std::optional<Stamp> stamp;
-  if (facts_) {
-    const auto read = signed_by_self(claim);
-    if (!read || !is_plausible(now, claim.incarnation)) { return; }
-    stamp = read->stamp;
-    if (stamp && stamp->endpoint != claim.endpoint) { return; }
-  }
+  const auto read = signed_by_self(claim);
+  if (!read || !is_plausible(now, claim.incarnation)) { return; }
+  if (read->stamp && read->stamp->endpoint != claim.endpoint) { return; }
   // An old address of this node was outbid when it was first heard of, and its incarnation does not
   // rise again.
   const bool rises = claim.incarnation >= own.incarnation;
-  const bool is_proven = !facts_ || stamp == Stamp{claim.incarnation, claim.endpoint};
-  if (rises && is_proven && reintroductions_ > 0 && !departure_) {
-    return handle_copy(now, claim, out);
-  }
-  if (!facts_) { return reintroduce(now, claim.incarnation, claim.endpoint, out); }
-  if (rises && is_proven) {
-    reintroductions_ = 1;
+  if (rises && read->stamp == Stamp{claim.incarnation, claim.endpoint}) {
+    if (has_outbid_namesake_ && !departure_) { return handle_copy(now, claim, out); }
+    has_outbid_namesake_ = true;
     renew(next_incarnation(claim.incarnation));
   }
   announce();
 }
 
 void Presence::handle_refusal(Instant now, const Refusal& refusal, Effects& out) {
-  if (!facts_ || refusal.key != facts_->public_key) { return; }
+  if (refusal.key != facts_.public_key) { return; }
   if (now < refusals_count_until_) {
     out.notices.push_back(OwnNameRefused{refusal.by});
   } else if (ask_again_at_ == Instant::never()) {
@@ -158,35 +142,11 @@ void Presence::ask_again(Instant now, Effects& out) {
 /// may accept only one of the two, and that one would never learn of the other.
 void Presence::handle_copy(Instant now, const gossip::Alive& claim, Effects& out) {
   constexpr Duration kTellAgainAfter = std::chrono::seconds(10);
-  reintroductions_since_ = now;
-  const bool has_identity = !claimed_owner(claim.meta).empty();
-  out.notices.push_back(NameConflict{view_.self().record, claim.endpoint, has_identity});
+  out.notices.push_back(NameConflict{view_.self().record, claim.endpoint, true});
   if (now < copy_told_until_) { return; }
   copy_told_until_ = now + kTellAgainAfter;
   renew(next_incarnation(claim.incarnation));
   Dissemination::send_bare(claim.endpoint, own_claim(), out);
-}
-
-/// Leaves at an old address and returns, because others know this node by an address from before a
-/// restart that they missed.
-void Presence::reintroduce(Instant now, std::uint32_t old_incarnation, const gossip::Endpoint& old,
-                           Effects& out) {
-  Member& own = view_.self();
-  if (departure_ && old_incarnation < own.incarnation) { return; }
-  if (now - reintroductions_since_ > kReintroductionsPeriod) {
-    reintroductions_ = 0;
-    reintroductions_since_ = now;
-  }
-  if (reintroductions_ == kReintroductionsMax) {
-    // This is not an old address of this node but another node with its name. The counter is not
-    // reset until that node has been silent for a while.
-    reintroductions_since_ = now;
-    out.notices.push_back(NameConflict{own.record, old, !claimed_owner(own.record->meta).empty()});
-    return;
-  }
-  ++reintroductions_;
-  renew(std::max(own.incarnation, old_incarnation));
-  departure_ = Departure{Departure::Step::Due, now, now};
 }
 
 void Presence::leave(Instant now, std::string note) {
@@ -201,7 +161,7 @@ bool Presence::move(Instant now, const gossip::Endpoint& endpoint) {
   const Member& own = view_.self();
   if (view_.leaving || endpoint == own.record->endpoint) { return false; }
   // A node never signs two addresses for one incarnation.
-  renew(facts_ ? next_incarnation(0) : own.incarnation, endpoint);
+  renew(next_incarnation(0), endpoint);
   if (!departure_) { departure_ = Departure{Departure::Step::Due, now, now}; }
   return true;
 }
@@ -231,16 +191,13 @@ void Presence::advance(Instant now, Effects& out) {
 
 void Presence::say_death(Instant now, Effects& out) {
   const std::uint32_t incarnation = view_.self().incarnation;
-  const std::string signature =
-      facts_ ? view_.signatures->sign(goodbye_text(view_.name, incarnation)) : "";
+  const std::string signature = view_.signatures.sign(goodbye_text(view_.name, incarnation));
   const gossip::Dead goodbye{incarnation, view_.name, view_.name, signature};
   dissemination_.rumours().add(view_.name, encoded(goodbye));
-  if (facts_) {
-    for (const Member* member : view_.told_in_person()) {
-      std::vector<gossip::Message> words{goodbye};
-      if (!parting_note_.empty()) { words.emplace_back(gossip::User{parting_note_}); }
-      dissemination_.send_together(*member, words, out);
-    }
+  for (const Member* member : view_.told_in_person()) {
+    std::vector<gossip::Message> words{goodbye};
+    if (!parting_note_.empty()) { words.emplace_back(gossip::User{parting_note_}); }
+    dissemination_.send_together(*member, words, out);
   }
   if (!view_.leaving) { renew(next_incarnation(0)); }
   departure_ = Departure{Departure::Step::Death, now, now + kDeathMax};

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/rng.h"
 #include "base/time.h"
@@ -19,17 +20,20 @@
 namespace murmur::membership {
 
 /// This node's own entry in the cluster: announces it, defends it against claims of others, and
-/// withdraws it when the node leaves or moves to another address. If the view has signatures, it
-/// signs each incarnation and the goodbye.
+/// withdraws it when the node leaves or moves to another address. It signs each
+/// incarnation and the goodbye.
 class Presence {
  public:
-  /// Both arguments must outlive it.
-  Presence(View& view, Dissemination& dissemination) : view_(view), dissemination_(dissemination) {}
+  /// `view` and `dissemination` must outlive it.
+  Presence(View& view, Dissemination& dissemination, NodeMeta facts)
+      : view_(view),
+        dissemination_(dissemination),
+        facts_(std::move(facts)) {}
 
   /// Stamps this node's first record. Call it once, when the view has that entry.
   void start();
   /// Changes this node's metadata and announces it. Does nothing if they are the same.
-  void describe(const std::string& meta);
+  void describe(const NodeMeta& meta);
   /// Leaves for good. Gone follows when the others have been told. `note`, unless it is empty, goes
   /// with the goodbye to the members that understand it.
   void leave(Instant now, std::string note);
@@ -71,13 +75,10 @@ class Presence {
     Instant began_at;  // of the step
     Instant ends_at;   // of the step, even if others were not told by then
   };
-  static constexpr std::uint32_t kReintroductionsMax = 3;
-  static constexpr Duration kReintroductionsPeriod = std::chrono::minutes(10);
 
-  /// Makes this node's record, with a new stamp if it signs.
+  /// Makes this node's record, with a new stamp.
   void renew(std::uint32_t incarnation, gossip::Endpoint endpoint);
   void renew(std::uint32_t incarnation) { renew(incarnation, view_.self().record->endpoint); }
-  void read_facts(const std::string& meta);
   /// Returns the metadata of a claim if this node's key has signed it.
   [[nodiscard]] std::optional<SignedMeta> signed_by_self(const gossip::Alive& claim) const;
   [[nodiscard]] bool is_plausible(Instant now, std::uint32_t incarnation) const;
@@ -86,24 +87,20 @@ class Presence {
   [[nodiscard]] gossip::Message own_claim() const;
   [[nodiscard]] std::uint32_t next_incarnation(std::uint32_t above) const;
   void handle_copy(Instant now, const gossip::Alive& claim, Effects& out);
-  void reintroduce(Instant now, std::uint32_t old_incarnation, const gossip::Endpoint& old,
-                   Effects& out);
   void say_death(Instant now, Effects& out);
   void ask_again(Instant now, Effects& out);
   void end_departure(Effects& out);
 
   View& view_;
   Dissemination& dissemination_;
-  std::string meta_;               // as it was described, without a stamp
-  std::optional<NodeMeta> facts_;  // its content; empty: this node signs nothing
-  std::uint32_t proven_ = 0;       // the first incarnation, or a higher one of an earlier run
+  NodeMeta facts_;
+  std::uint32_t proven_ = 0;  // the first incarnation, or a higher one of an earlier run
   std::optional<Departure> departure_;
   std::string parting_note_;
   std::string refused_by_;
   Instant ask_again_at_ = Instant::never();
   Instant refusals_count_until_;
-  std::uint32_t reintroductions_ = 0;
-  Instant reintroductions_since_;
+  bool has_outbid_namesake_ = false;
   Instant copy_told_until_;  // until then, a copy of this node is not told again
 };
 

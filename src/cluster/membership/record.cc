@@ -4,18 +4,8 @@
 #include <tuple>
 
 #include "base/result.h"
-#include "cluster/gossip/tags.h"
 
 namespace murmur::membership {
-namespace {
-
-bool is_ours(std::string_view meta) {
-  const auto tags = gossip::decode_tags(meta);
-  if (!tags) { return false; }
-  return std::find(tags->begin(), tags->end(), gossip::Tag{"app", "murmur"}) != tags->end();
-}
-
-}  // namespace
 
 const std::optional<SignedMeta>& Record::signed_meta(Signatures& signatures) const {
   if (!meta_read) {
@@ -38,8 +28,7 @@ RecordPool::~RecordPool() { MURMUR_ASSERT(records_.empty()); }
 RecordPtr RecordPool::get(const Claim& claim) {
   auto found = records_.find(claim);
   if (found == records_.end()) {
-    Record record{std::string(claim.name), claim.endpoint, std::string(claim.meta), claim.versions,
-                  is_ours(claim.meta)};
+    Record record{std::string(claim.name), claim.endpoint, std::string(claim.meta), claim.versions};
     record.pool = this;
     found = records_.insert(std::make_unique<const Record>(std::move(record))).first;
   }

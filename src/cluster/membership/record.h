@@ -23,7 +23,6 @@ struct Record {
   gossip::Endpoint endpoint;
   std::string meta;
   gossip::Versions versions;
-  bool ours;  ///< a murmur node: its metadata has the tag app=murmur
 
   /// Returns what decode_node_meta() returns. It is decoded and verified only once, on the first
   /// call, for all that share the record. Requires that they share the signatures too.

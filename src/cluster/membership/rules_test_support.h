@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,8 +16,31 @@ namespace murmur::membership {
 /// One node whose input comes from the test alone.
 class Rules : public testing::Test {
  protected:
-  explicit Rules(std::string meta = "meta")
-      : core_({lan(), "me", endpoint(1), std::move(meta), 5, 7}, pool_) {}
+  Membership started(const Config& config) {
+    return Membership({config, "me", endpoint(1), meta_of(signer_), 5, 7, &signer_}, pool_);
+  }
+
+  /// Returns what the node of this name says of itself. The fixture keeps its texts.
+  gossip::Alive alive(std::uint32_t incarnation, std::string_view name, std::uint16_t address,
+                      std::string model = {}) {
+    Checksums signer(name);
+    const Stamp stamp{incarnation, endpoint(address)};
+    const std::string& kept_name = texts_.emplace_back(name);
+    texts_.push_back(encode_node_meta(name, meta_of(signer, std::move(model)), signer, stamp));
+    return {incarnation, kept_name, stamp.endpoint, texts_.back(), {}};
+  }
+  gossip::Dead goodbye(std::uint32_t incarnation, std::string_view name) {
+    texts_.push_back(Checksums(name).sign(goodbye_text(name, incarnation)));
+    return {incarnation, name, name, texts_.back()};
+  }
+  /// Suspects alice, and waits until she has failed.
+  void lose_alice() {
+    hear(gossip::Suspect{incarnation(), "alice", "bob"});
+    pass(lan().suspicion_mult * lan().probe_interval);
+  }
+  [[nodiscard]] std::string model_of(std::string_view name) {
+    return core_.find(name)->record->signed_meta(signer_)->meta.model;
+  }
 
   void hear(const gossip::Message& message) { hear(std::vector{message}); }
   void hear(const std::vector<gossip::Message>& messages) {
@@ -29,7 +53,7 @@ class Rules : public testing::Test {
   }
   /// Makes alice a member, and waits until there is no more news about her.
   void know_alice(std::uint32_t incarnation = 3) {
-    hear(gossip::Alive{incarnation, "alice", endpoint(2), "a", {}});
+    hear(alive(incarnation, "alice", 2));
     while (core_.rumours() > 0) { pass(lan().gossip_interval); }
   }
   void pass(Duration time) {
@@ -72,9 +96,11 @@ class Rules : public testing::Test {
                        [](const Notice& notice) { return std::holds_alternative<News>(notice); });
   }
 
+  std::deque<std::string> texts_;
+  Checksums signer_{"me"};
   RecordPool pool_;
   Effects out_;
-  Membership core_;
+  Membership core_ = started(lan());
   Instant now_;
 };
 

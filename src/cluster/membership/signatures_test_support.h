@@ -13,6 +13,8 @@ class Checksums final : public Signatures {
  public:
   /// The key is 32 times the byte `key`.
   explicit Checksums(char key) : key_(32, key) {}
+  /// The key of the node with this name.
+  explicit Checksums(std::string_view name) : key_(name) { key_.resize(32); }
 
   std::string sign(std::string_view message) override { return checksum(key_, message); }
   bool verify(std::string_view key, std::string_view message, std::string_view signature) override {

@@ -115,7 +115,7 @@ void MemberTable::rebuild_index(std::size_t slots) {
 }
 
 View::View(const Config& its_config, std::string its_name, RecordPool& records, std::uint64_t seed,
-           Signatures* its_signatures)
+           Signatures& its_signatures)
     : config(its_config),
       name(std::move(its_name)),
       pool(records),
@@ -134,8 +134,7 @@ const Member& View::self() const {
 Member& View::self() { return const_cast<Member&>(std::as_const(*this).self()); }
 
 const SignedMeta* View::genuine(const Record& record) const {
-  if (signatures == nullptr) { return nullptr; }
-  const std::optional<SignedMeta>& read = record.signed_meta(*signatures);
+  const std::optional<SignedMeta>& read = record.signed_meta(signatures);
   return read && read->genuine ? &*read : nullptr;
 }
 

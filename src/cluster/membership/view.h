@@ -23,8 +23,6 @@ struct Member {
   Instant changed_at;  ///< when `state` last changed
   std::uint32_t incarnation = 0;
   NodeState state = NodeState::Dead;
-  /// It was heard of at another address, and had to prove that it is still at this one.
-  bool doubted = false;
 
   [[nodiscard]] bool gone() const { return state == NodeState::Dead || state == NodeState::Left; }
 };
@@ -102,7 +100,7 @@ inline constexpr std::size_t kToldInPersonMax = 64;
 /// This node's view of the cluster. All parts of a Membership share it.
 struct View {
   View(const Config& its_config, std::string its_name, RecordPool& records, std::uint64_t seed,
-       Signatures* its_signatures);
+       Signatures& its_signatures);
 
   /// Returns this node's own entry.
   [[nodiscard]] Member& self();
@@ -121,7 +119,7 @@ struct View {
   const Config config;
   const std::string name;  ///< this node's own
   RecordPool& pool;
-  Signatures* const signatures;  ///< null: it signs nothing, and believes what memberlist would
+  Signatures& signatures;
   Rng rng;
   MemberTable table;
   bool leaving = false;  ///< this node leaves for good

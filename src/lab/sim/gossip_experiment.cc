@@ -66,7 +66,9 @@ NewsSpread measure_spread(const GossipWorldOptions& options) {
   GossipWorld world(options);
   world.run_for(kWarmUp);
   Noticed noticed(world, What::Updated, GossipWorld::name(0));
-  world.tell(0, membership::MetaChanged{"news"});
+  membership::NodeMeta news = GossipWorld::meta(0);
+  news.load = membership::LoadBucket::Busy;
+  world.tell(0, membership::MetaChanged{news});
   noticed.wait(kSpreadMax);
   return {.half = noticed.share(0.5), .most = noticed.share(0.99), .all = noticed.share(1)};
 }

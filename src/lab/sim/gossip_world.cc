@@ -18,18 +18,32 @@ constexpr Duration kRetransmission = std::chrono::seconds(1);  // TCP's first, r
 GossipWorld::GossipWorld(const GossipWorldOptions& options)
     : options_(options),
       rng_(options.seed) {
-  std::vector<std::string> names;
-  for (std::size_t i = 0; i < options.members; ++i) { names.push_back(name(i)); }
+  std::vector<std::string> names(options.members);
+  std::vector<std::string> records(options.members);
   std::vector<gossip::Alive> known;
   for (std::size_t i = 0; i < options.members; ++i) {
-    known.push_back({1, names[i], gossip_address(i), {}, {}});
+    const membership::Stamp stamp{1, gossip_address(i)};
+    names[i] = name(i);
+    records[i] = membership::encode_node_meta(names[i], meta(i), signatures_, stamp);
+    known.push_back({1, names[i], stamp.endpoint, records[i], {}});
   }
   hosts_.resize(options.members);
   for (std::size_t i = 0; i < options.members; ++i) {
-    membership::Setup setup{options.config, names[i], gossip_address(i), {}, 1, rng_.next()};
+    membership::Setup setup{options.config, names[i], gossip_address(i), meta(i), 1, rng_.next()};
+    setup.signatures = &signatures_;
     hosts_[i].core = std::make_unique<membership::Membership>(setup, pool_, known);
     arm(i);
   }
+}
+
+membership::NodeMeta GossipWorld::meta(std::size_t index) {
+  membership::NodeMeta it{.version = "0.3.0",
+                          .peer_url = "https://192.168.1.20:8412",
+                          .public_key = name(index),
+                          .model = "granite-3.3-2b-instruct",
+                          .model_hash = "0123456789abcdef"};
+  it.public_key.resize(membership::kPublicKeyBytes);
+  return it;
 }
 
 void GossipWorld::run_for(Duration time) {

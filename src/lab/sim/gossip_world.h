@@ -16,6 +16,7 @@
 #include "cluster/gossip/datagram.h"
 #include "cluster/membership/membership.h"
 #include "lab/sim/agenda.h"
+#include "lab/sim/honest_signatures.h"
 
 namespace murmur::sim {
 
@@ -59,6 +60,8 @@ class GossipWorld {
   [[nodiscard]] static std::string name(std::size_t index) {
     return "node-" + std::to_string(index);
   }
+  /// Returns metadata as long as that of a node with a model.
+  [[nodiscard]] static membership::NodeMeta meta(std::size_t index);
   /// Totals over all members so far.
   [[nodiscard]] std::uint64_t datagrams() const { return datagrams_; }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
@@ -118,6 +121,7 @@ class GossipWorld {
 
   GossipWorldOptions options_;
   Rng rng_;
+  HonestSignatures signatures_;
   membership::RecordPool pool_;
   std::vector<Host> hosts_;
   Agenda<Event> agenda_;

@@ -22,6 +22,7 @@
 #include "lab/sim/engine_model.h"
 #include "lab/sim/faults.h"
 #include "lab/sim/gossip_links.h"
+#include "lab/sim/honest_signatures.h"
 #include "lab/sim/host_engine.h"
 #include "lab/sim/hosts.h"
 #include "lab/sim/network.h"
@@ -208,13 +209,6 @@ class World {
   void on(std::size_t host, const event::Unanswered& unanswered);
   void on(std::size_t /*host*/, const event::BatchDue& due) { batches_->on(due); }
 
-  /// Accepts every signature: simulated nodes are honest.
-  class Honest final : public membership::Signatures {
-   public:
-    std::string sign(std::string_view) override { return std::string(64, 's'); }
-    bool verify(std::string_view, std::string_view, std::string_view) override { return true; }
-  };
-
   WorldOptions options_;
   Rng rng_;
   Hosts hosts_;
@@ -223,7 +217,7 @@ class World {
   bool lengths_matter_ = false;                      // prompt lengths affect an engine or a link
   bool questions_differ_ = false;  // an engine's cache must tell equally long ones apart
   std::vector<node::PeerDirectoryPtr> directories_;  // one for all, or one of each host
-  Honest signatures_;
+  HonestSignatures signatures_;
   membership::RecordPool records_;
   gossip::DatagramDecoder decoder_;
   std::vector<Node> nodes_;  // by host
