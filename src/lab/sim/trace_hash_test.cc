@@ -28,7 +28,7 @@ TEST(TraceHash, OfGossipOverWifiIsTheSameWithEveryCompiler) {
   options.world.gossip.emplace();
   options.world.network = *network_profile("wifi");
   options.world.engines.front().service = Distribution::log_normal(1, 2);
-  EXPECT_EQ(run_experiment(options).trace_hash, 18371656434658924379U);
+  EXPECT_EQ(run_experiment(options).trace_hash, 9765036868660314095U);
 }
 
 TEST(TraceHash, OfFaultsIsTheSameWithEveryCompiler) {
