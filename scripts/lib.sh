@@ -36,7 +36,7 @@ readonly TEST_PACKAGES=(libgtest-dev librapidcheck-dev curl openssl iproute2
 readonly ALL_PACKAGES=(clang-22 libclang-rt-22-dev mmdebstrap
   python3-pytest python3-pytest-timeout python3-requests python3-filelock python3-wget)
 readonly CROSS_PACKAGES=(g++-12-aarch64-linux-gnu qemu-user) # not on 64-bit ARM itself
-readonly BENCH_PACKAGES=(libbenchmark-dev nftables gnuplot-nox)
+readonly BENCH_PACKAGES=(libbenchmark-dev gnuplot-nox)
 readonly CPACK_PACKAGES=(dpkg-dev file libvulkan1) # to find what the package depends on
 readonly RELEASE_PACKAGES=(make perl tcl gperf dpkg-dev binutils xz-utils zip unzip)
 readonly WINDOWS_PACKAGES=(g++-mingw-w64-x86-64-posix wine wine64 xvfb)

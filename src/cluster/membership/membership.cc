@@ -14,6 +14,11 @@ namespace {
 
 using What = MemberChanged::What;
 
+Signatures& signatures_of(const Setup& setup) {
+  MURMUR_ASSERT(setup.signatures != nullptr);
+  return *setup.signatures;
+}
+
 Claim claim_of(const gossip::Alive& alive) {
   return {alive.node, alive.endpoint, alive.meta, alive.versions};
 }
@@ -32,7 +37,7 @@ bool Membership::speaks_our_protocol(const gossip::Versions& theirs) {
 }
 
 Membership::Membership(Setup setup, RecordPool& pool, std::span<const gossip::Alive> known)
-    : view_(setup.config, std::move(setup.name), pool, setup.seed, *setup.signatures),
+    : view_(setup.config, std::move(setup.name), pool, setup.seed, signatures_of(setup)),
       dissemination_(view_),
       presence_(view_, dissemination_, std::move(setup.meta)),
       guard_(view_, dissemination_, std::move(setup.names)),

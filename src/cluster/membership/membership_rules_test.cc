@@ -293,17 +293,17 @@ TEST_F(Rules, TheNodesOwnClaimNeedsNoAnswer) {
 }
 
 TEST_F(Rules, AForgedClaimAboutTheNodeIsOutbid) {
-  hear(alive(8, "me", 1, "forged"));
+  hear(Alive{8, "me", endpoint(1), "forged", {}});
   EXPECT_EQ(incarnation("me"), 9U);
   EXPECT_EQ(model_of("me"), "");
 }
 
 TEST_F(Rules, AnotherNodeOfTheSameNameIsNotOutbidForEver) {
   for (std::uint32_t round = 0; round < 10; ++round) {
-    hear(alive(10 + 10 * round, "me", 9, "twin"));
+    hear(Alive{10 + 10 * round, "me", endpoint(9), "twin", {}});
     pass(5s);
   }
-  hear(alive(500, "me", 9, "twin"));
+  hear(Alive{500, "me", endpoint(9), "twin", {}});
   EXPECT_TRUE(told<NameConflict>());
   EXPECT_EQ(core_.find("me")->record->endpoint, endpoint(1));
 }

@@ -20,8 +20,8 @@
 namespace murmur::membership {
 
 /// This node's own entry in the cluster: announces it, defends it against claims of others, and
-/// withdraws it when the node leaves or moves to another address. It signs each
-/// incarnation and the goodbye.
+/// withdraws it when the node leaves or moves to another address. It signs each incarnation and the
+/// goodbye.
 class Presence {
  public:
   /// `view` and `dissemination` must outlive it.
@@ -35,7 +35,7 @@ class Presence {
   /// Changes this node's metadata and announces it. Does nothing if they are the same.
   void describe(const NodeMeta& meta);
   /// Leaves for good. Gone follows when the others have been told. `note`, unless it is empty, goes
-  /// with the goodbye to the members that understand it.
+  /// with the goodbye.
   void leave(Instant now, std::string note);
   /// Leaves at the old address and returns at this one. Returns false if there is nothing to do.
   bool move(Instant now, const gossip::Endpoint& endpoint);
@@ -62,9 +62,8 @@ class Presence {
   void handle_refusal(Instant now, const Refusal& refusal, Effects& out);
 
  private:
-  /// A departure, for good or to return at another address. If a node moved without notice, others
-  /// would take its new address for another node's claim. Each step begins when the news of the one
-  /// before has been sent.
+  /// A departure, for good or to return at another address. Each step begins when the news of
+  /// the one before has been sent.
   struct Departure {
     enum class Step : std::uint8_t {
       Due,      // nothing was announced yet
