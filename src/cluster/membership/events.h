@@ -157,8 +157,8 @@ struct SelfRefuted {
 struct ProbeAnswered {
   RecordPtr record;
   std::optional<Duration> round_trip;
-  /// The member's load, at most kLoadBytesMax. Empty if it sent none or too
-  /// much, or if a relay answered.
+  /// The member's load, at most kLoadBytesMax. Empty if it sent none or too much, or if a relay
+  /// answered.
   std::string payload;
   bool by_stream = false;  ///< no datagram got through, neither to it nor by others
 };
