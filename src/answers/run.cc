@@ -351,6 +351,7 @@ void Run::carry_out(Orders& orders, Instant now, Commands& out) {
     ranking_ = std::move(orders.ranking_);
     out.emplace_back(StartRanking{ranking_});
   }
+  if (orders.work_) { out.emplace_back(StartWork{std::move(orders.work_)}); }
   if (orders.successor_) {
     machine_ = std::move(orders.successor_);
     events_.insert(events_.begin(), Event{});

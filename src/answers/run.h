@@ -48,10 +48,15 @@ struct TaskNews {
 struct StartRanking {
   RankingPtr ranking;
 };
+/// Has a function called, on any thread. Run::worked() must follow.
+struct StartWork {
+  std::function<void()> work;
+};
 /// Progress, ProposalPiece and ReadingProgress come only if the client watches. Ending is the last
 /// command.
-using Command = std::variant<StartAttempt, StopAttempt, WriterChosen, AnswerPiece, Progress,
-                             ProposalPiece, TaskNews, StartRanking, ReadingProgress, Ending>;
+using Command =
+    std::variant<StartAttempt, StopAttempt, WriterChosen, AnswerPiece, Progress, ProposalPiece,
+                 TaskNews, StartRanking, StartWork, ReadingProgress, Ending>;
 using Commands = std::vector<Command>;
 
 /// One prompt's whole way to its answer on its origin, as a value: the ledger of its open tasks,
@@ -73,6 +78,7 @@ class Run {
 
   /// Ends the newest ranking. `scores` is empty if it failed.
   void ranked(std::vector<double> scores, Sentence failure);
+  void worked() { events_.push_back({Event::Kind::Done}); }
 
   /// Returns when advance() is due. That may be in the past.
   [[nodiscard]] Instant due() const;

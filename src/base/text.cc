@@ -51,6 +51,10 @@ void append_character(std::string& text, char32_t code) {
 
 bool is_valid_utf8(std::string_view text) {
   while (!text.empty()) {
+    if (static_cast<unsigned char>(text[0]) < 0x80) {
+      text.remove_prefix(1);
+      continue;
+    }
     const auto [code, size] = first_code_point(text);
     if (code == kReplacement && size == 1) { return false; }
     text.remove_prefix(size);

@@ -14,6 +14,11 @@ namespace murmur::extract {
 /// The hidden command that a node starts for each file, with a hint's word as its argument.
 inline constexpr std::string_view kChildCommand = "extract-document";
 
+/// With this in place of a hint's word, the child reads files until its input ends. Each file
+/// follows a line with its size, a space and its hint's word. Each answer follows a line with its
+/// size.
+inline constexpr std::string_view kSeries = "series";
+
 /// Limits this process, reads a file from standard input, and writes the packed document or refusal
 /// to standard output. Returns the exit code, which is 0 for both.
 [[nodiscard]] int run_child(std::string_view hint_word);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "answers/language/document.h"
-#include "answers/prompt/token_estimate.h"
 #include "base/key_spelling.h"
 #include "base/say.h"
 #include "base/text.h"
@@ -236,7 +235,10 @@ Result<document::Source> read_checked(std::string_view bytes, const Hint& hint, 
   Result<document::Source> source = read_any(bytes, hint, depth, scans);
   if (!source) { return source; }
   if (trimmed(source->text).empty()) { return empty; }
-  if (prompt::estimated_tokens(source->text) > document::kTokensMax) { return too_much_text(); }
+  if (source->text.size() > document::kTextBytesMax ||
+      counted_tokens(*source) > document::kTokensMax) {
+    return too_much_text();
+  }
   if (const std::size_t count = source->gaps.size(); count > kGapsMax) {
     source->gaps.resize(kGapsMax);
     source->gaps.back() = say("more_gaps", count - kGapsMax + 1);

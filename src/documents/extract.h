@@ -62,8 +62,9 @@ inline constexpr std::size_t kGapsMax = 16;
 /// Returns the refusal of a file that has the signs of a format, but breaks its rules.
 [[nodiscard]] inline Error damaged(const Sentence& format) { return {say("file_damaged", format)}; }
 
-/// Returns the text of a file, which is never blank and has at most document::kTokensMax tokens.
-/// A hostile file can take any time and memory, so a node calls this only in a child (child.h).
+/// Returns the text of a file, which is never blank and has at most document::kTokensMax counted
+/// tokens. A hostile file can take any time and memory, so a node calls this only in a child
+/// (child.h).
 [[nodiscard]] Result<document::Source> extract(std::string_view bytes, const Hint& hint);
 
 /// Returns one of the Source::scans of a PDF or a mail as a picture.

@@ -163,9 +163,9 @@ bool postings_match_passages(const Document& document) {
   std::vector<std::uint32_t> terms(document.passages.size());
   for (const document::Posting& posting : document.postings) {
     if (posting.passage >= terms.size()) { return false; }
-    ++terms[posting.passage];
+    terms[posting.passage] += posting.times;
   }
-  return std::ranges::is_sorted(document.postings) &&
+  return std::ranges::is_sorted(document.postings, {}, &document::Posting::order) &&
          std::ranges::equal(terms, document.passages, {}, {}, &document::Passage::terms);
 }
 

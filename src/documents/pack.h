@@ -12,7 +12,7 @@
 // machine's own form.
 namespace murmur::extract {
 
-inline constexpr std::size_t kPackedBytesMax = 128U << 20U;
+inline constexpr std::size_t kPackedBytesMax = 3 * document::kTextBytesMax;
 
 [[nodiscard]] std::string pack(const Result<document::Document>& outcome);
 

@@ -129,6 +129,7 @@ struct ServerTraits {
   openai::ThinkingControl thinking = {};
   bool owner_set_thinking = false;  ///< by an argument of the server; the node then leaves it alone
   openai::ModelHabits habits = {};
+  std::string preset = {};  ///< see preset.h
 };
 
 }  // namespace murmur::engine

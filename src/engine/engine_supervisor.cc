@@ -17,6 +17,7 @@
 #include "engine/launch.h"
 #include "engine/llama_api.h"
 #include "engine/own_routes.h"
+#include "engine/preset.h"
 #include "engine/stock_program.h"
 #include "net/asio.h"
 #include "net/http_client.h"
@@ -163,6 +164,7 @@ class EngineSupervisor::Impl {
                               : ServerTraits{.sharing = {.slots = slots_for_one_prompt(config_)}};
     traits.owner_set_thinking = sets_thinking(config_);
     traits.habits = habits_of(config_, model_);
+    traits.preset = preset_of(config_.model_path);
     return traits;
   }
   [[nodiscard]] std::vector<std::string> lacks() const {
@@ -259,15 +261,17 @@ class EngineSupervisor::Impl {
 
   /// Reports a loss, with what becomes of the GPU.
   void report_loss(Sentence loss, bool is_engines_fault) {
-    const bool blames_gpu = is_engines_fault && gpu_;
+    // A request that has crashed the processor too may get one more attempt.
+    const bool blames_gpu = is_engines_fault && gpu_ && !std::exchange(is_gpu_cleared_, false);
     const Instant now = net::steady_time();
     if (blames_gpu && gpu_failed_at_ && now - *gpu_failed_at_ < kGpuForgiven) {
       spare_gpu_ = gpu_;
       leave_gpu("it has failed there twice; the next start of the node tries the GPU again");
       loss = say("about", loss, left_gpu_);
     } else if (blames_gpu || (is_engines_fault && spare_gpu_)) {
-      if (!blames_gpu) { take_gpu(std::exchange(spare_gpu_, {})); }  // so the fault was not its own
-      gpu_failed_at_ = now;
+      is_gpu_cleared_ = !blames_gpu;
+      if (is_gpu_cleared_) { take_gpu(std::exchange(spare_gpu_, {})); }
+      gpu_failed_at_ = blames_gpu ? std::optional(now) : std::nullopt;
       loss = say("about", loss, "the GPU gets another try");
     }
     handlers_.on_lost(loss, is_engines_fault && !blames_gpu);
@@ -472,6 +476,7 @@ class EngineSupervisor::Impl {
   std::optional<split::Card> gpu_;        // the one that the engine uses
   std::optional<split::Card> spare_gpu_;  // one that has worked, and was left
   std::optional<Instant> gpu_failed_at_;
+  bool is_gpu_cleared_ = false;              // the last loss was on the processor
   std::optional<ScratchFolder> new_folder_;  // in place of a removed one
   std::string left_gpu_;                     // a line that says why it no longer does
   std::string left_guesser_;

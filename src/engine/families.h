@@ -18,6 +18,7 @@ struct Family {
   std::uint64_t thinks_unasked_from = 0;
   /// It gains by a plan's decision before its calls, as docs/research/acting.md has measured.
   bool decides_calls = false;
+  std::string_view in_name = {};  ///< it is only for models whose name has this, in lower case
 };
 
 inline constexpr std::string_view kGemmaSampling = R"({"temperature":1,"top_p":0.95,"top_k":64})";
@@ -28,9 +29,16 @@ inline constexpr auto kFamilies = std::to_array<Family>({
     {.architecture = "granite", .decides_calls = true},
     {"lfm2", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.05})"},
     {"lfm3", R"({"temperature":0.1,"top_p":1,"top_k":50,"repeat_penalty":1.1})"},
+    {.architecture = "llama",
+     .thinking_sampling = R"({"temperature":1,"top_p":0.95})",
+     .in_name = "minicpm5"},
     {.architecture = "qwen3",
      .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20})",
      .thinking_sampling = R"({"temperature":0.6,"top_p":0.95,"top_k":20})"},
+    {.architecture = "qwen35",
+     .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
+     .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20})",
+     .in_name = "qwen3.8"},
     {.architecture = "qwen35",
      .sampling = R"({"temperature":0.7,"top_p":0.8,"top_k":20,"answer_penalty":1.5})",
      .thinking_sampling = R"({"temperature":1,"top_p":0.95,"top_k":20,"answer_penalty":1.5})",
@@ -41,10 +49,10 @@ inline constexpr auto kFamilies = std::to_array<Family>({
 });
 
 /// Returns a family without facts if the architecture does not tell one.
-[[nodiscard]] constexpr Family family_of(std::string_view architecture) {
+[[nodiscard]] constexpr Family family_of(std::string_view architecture, std::string_view name) {
   if (architecture.ends_with("moe")) { architecture.remove_suffix(3); }
   for (const Family& family : kFamilies) {
-    if (family.architecture == architecture) { return family; }
+    if (family.architecture == architecture && name.contains(family.in_name)) { return family; }
   }
   return {};
 }

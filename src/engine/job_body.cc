@@ -14,6 +14,7 @@
 #include "api/chat/request_fields.h"
 #include "api/chat/truncation.h"
 #include "api/json/json_writer.h"
+#include "engine/preset.h"
 
 namespace murmur::engine {
 namespace {
@@ -162,6 +163,8 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
                           : composed_body(job, counter, traits, context);
   BodyOrFailure body = co_await std::move(writing);
   if (!body || !is_chat(job)) { co_return body; }
+  bool is_default = !is_plain && chat_of(job)->sampling.is_default_temperature;
+  body = with_preset(*std::move(body), traits.preset, is_default);
   // Only `local` thinks unasked, and only if the model's makers have set it so.
   const bool thinks =
       openai::would_think(*body, traits.thinking, is_plain && traits.habits.thinks_unasked);
@@ -174,7 +177,6 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
     const auto counted = co_await counter.count_request(shaped);
     if (counted) { used = std::min<std::size_t>(all, *counted); }
   }
-  const bool is_default = !is_plain && chat_of(job)->sampling.is_default_temperature;
   const bool surely_thinks = traits.thinking.switches ? thinks : traits.thinking.is_always_on;
   body = openai::with_own_sampling(*std::move(body), traits.habits, is_default, surely_thinks);
   co_return openai::with_thinking_settled(*std::move(body), traits.thinking, thinks, all - used);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/key_spelling.h"
 #include "engine/families.h"
 #include "engine/gguf_shape.h"
 #include "platform/processor.h"
@@ -290,7 +291,8 @@ bool sets_thinking(const EngineConfig& config) {
 }
 
 openai::ModelHabits habits_of(const EngineConfig& config, const GgufSummary& model) {
-  const Family family = family_of(model.architecture);
+  const Family family =
+      family_of(model.architecture, lowered(model.name + " " + alias(config.model_path)));
   openai::ModelHabits habits{.thinks_unasked =
                                  model.parameters * model.files >= family.thinks_unasked_from ||
                                  passes_on(config, {"--chat-template-kwargs"}),

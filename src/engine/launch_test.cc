@@ -22,6 +22,16 @@ TEST(Launch, GivesEverySlotItsContextUpToTheModelsMaximum) {
   EXPECT_EQ(value_of(engine_arguments(config, {}, "/s.sock"), "--ctx-size"), "16384");
 }
 
+TEST(Launch, TellsFamiliesOfOneArchitectureApartByTheirNames) {
+  const auto thinking = [](const char* file, const char* architecture) {
+    return habits_of({.model_path = file}, {.architecture = architecture}).thinking_sampling;
+  };
+  EXPECT_TRUE(thinking("Qwen3.5-4B.gguf", "qwen35").contains("penalty"));
+  EXPECT_FALSE(thinking("Qwen3.8-27B.gguf", "qwen35").contains("penalty"));
+  EXPECT_TRUE(thinking("MiniCPM5-2B.gguf", "llama").contains(R"("temperature":1,)"));
+  EXPECT_EQ(thinking("SmolLM2.gguf", "llama"), "");
+}
+
 TEST(Launch, SizesThePromptCacheFromWhatTheModelLeavesFree) {
   constexpr std::uint64_t kMiB = 1U << 20U;
   const GgufSummary model{.bytes = 1000 * kMiB, .bytes_per_token = 32'768};

@@ -43,12 +43,8 @@ FakeReply answer(const FakeRequest& request) {
   return events({kHello, kThere, kUsageEvent, "[DONE]"});
 }
 
-FakeReply ollama(const FakeRequest& request) {
+FakeReply some_server(const FakeRequest& request) {
   if (request.is("GET /v1/models ")) { return models("llama3.2:latest", "library"); }
-  if (request.is("GET /api/version ")) { return ok(R"({"version":"0.5.1"})"); }
-  if (request.is("GET /api/ps ")) {
-    return ok(R"({"models":[{"name":"llama3.2:latest","context_length":8192}]})");
-  }
   if (!request.is("POST /v1/chat/completions ")) {
     return reply("404 Not Found", "404 page not found", "text/plain");
   }
@@ -57,6 +53,14 @@ FakeReply ollama(const FakeRequest& request) {
                                   R"(it first","type":"api_error","param":null,"code":null}})");
   }
   return answer(request);
+}
+
+FakeServer::Handler ollama(const std::string& version) {
+  return [version](const FakeRequest& request) {
+    if (request.is("GET /api/version ")) { return ok(R"({"version":")" + version + "\"}"); }
+    if (!request.is("GET /api/ps ")) { return some_server(request); }
+    return ok(R"({"models":[{"name":"llama3.2:latest","context_length":8192}]})");
+  };
 }
 
 /// Refuses unknown fields, like pydantic with extra fields forbidden.
@@ -168,25 +172,18 @@ class RemoteEngineTest : public ::testing::Test {
 };
 
 TEST_F(RemoteEngineTest, RecognisesOllamaAndUsesItsModelName) {
-  serve(ollama);
+  serve(ollama("0.24.0"));
   ASSERT_EQ(launch({.model = "llama3.2"}), "");
   ASSERT_EQ(sink_.ready.size(), 1U);
   EXPECT_EQ(sink_.ready[0].model, "llama3.2:latest");
   EXPECT_EQ(sink_.ready[0].context_tokens, 8192U);
   EXPECT_TRUE(logged("is Ollama"));
   EXPECT_TRUE(logged("Ollama cannot count tokens"));
+}
 
-  const auto& composed = run(kFirst, chat("Hi"));
-  ASSERT_NE(composed.done(), nullptr);
-  EXPECT_EQ(composed.text(), "Hello there");
-  EXPECT_EQ(composed.done()->usage.prompt_tokens, 12U);
-
-  // A client's own request is for the same model, whatever name it has.
-  const auto& own = run(kSecond, plain(R"({"model":"local","messages":[],"x":1})"));
-  ASSERT_NE(own.done(), nullptr);
-  const FakeRequest* const asked = server_->last("POST /v1/chat/completions ");
-  EXPECT_TRUE(asked->says(R"("messages":[],"x":1)"));
-  EXPECT_FALSE(asked->says("return_progress"));
+TEST_F(RemoteEngineTest, RefusesAnOllamaThatWouldCutPromptsSilently) {
+  serve(ollama("0.12.9"));
+  EXPECT_TRUE(launch().contains("update it to 0.13"));
 }
 
 TEST_F(RemoteEngineTest, SendsVllmNoUnsupportedFieldsAndCountsWithIt) {
@@ -244,7 +241,7 @@ TEST_F(RemoteEngineTest, SaysThatTheKeyIsWrongOrMissing) {
 }
 
 TEST_F(RemoteEngineTest, ListsTheAvailableModels) {
-  serve(ollama);
+  serve(some_server);
   const std::string wrong = launch({.model = "gpt-5"});
   EXPECT_NE(wrong.find("does not serve gpt-5; it serves llama3.2:latest"), std::string::npos)
       << wrong;
@@ -327,7 +324,7 @@ TEST_F(RemoteEngineTest, ChangesAConversationThatTheServersTemplateRefuses) {
     if (request.says(R"("role":"system")") || request.says(R"("a"},{"role":"user")")) {
       return reply("400 Bad Request", R"({"error":"roles must alternate"})");
     }
-    return ollama(request);
+    return some_server(request);
   });
   ASSERT_EQ(launch(), "");
   const std::string odd =
@@ -363,7 +360,7 @@ TEST_F(RemoteEngineTest, PassesOnARefusalUnchanged) {
     if (request.says("nonsense")) {
       return reply("400 Bad Request", R"({"error":"bad nonsense"})");
     }
-    return ollama(request);
+    return some_server(request);
   });
   ASSERT_EQ(launch(), "");
   const auto& job = run(kFirst, plain(R"({"nonsense":1})"));
@@ -376,7 +373,7 @@ TEST_F(RemoteEngineTest, PassesOnARefusalUnchanged) {
 
 TEST_F(RemoteEngineTest, AnErrorThatIsNotJsonIsNotPassedOnAsJson) {
   serve([](const FakeRequest& request) {
-    if (!request.says("nonsense")) { return ollama(request); }
+    if (!request.says("nonsense")) { return some_server(request); }
     return reply("400 Bad Request", R"({"error": it broke)");
   });
   ASSERT_EQ(launch(), "");
@@ -388,7 +385,7 @@ TEST_F(RemoteEngineTest, AnErrorThatIsNotJsonIsNotPassedOnAsJson) {
 
 TEST_F(RemoteEngineTest, CancelsByClosingTheConnection) {
   serve([](const FakeRequest& request) {
-    if (!request.is("POST /v1/chat/")) { return ollama(request); }
+    if (!request.is("POST /v1/chat/")) { return some_server(request); }
     FakeReply begun = events({kHello});
     begun.bytes.resize(begun.bytes.size() - 5);  // without its end
     begun.hangs = true;
@@ -405,7 +402,7 @@ TEST_F(RemoteEngineTest, CancelsByClosingTheConnection) {
 
 TEST_F(RemoteEngineTest, AServerMayBeSilentMuchLongerBeforeItsTextThanWithinIt) {
   serve([](const FakeRequest& request) {
-    if (!request.is("POST /v1/chat/")) { return ollama(request); }
+    if (!request.is("POST /v1/chat/")) { return some_server(request); }
     constexpr const char* kRole = R"({"choices":[{"index":0,"delta":{"role":"assistant"}}]})";
     FakeReply begun = events({request.says("Write") ? kHello : kRole});
     begun.bytes.resize(begun.bytes.size() - 5);  // without its end
@@ -424,9 +421,7 @@ TEST_F(RemoteEngineTest, AServerMayBeSilentMuchLongerBeforeItsTextThanWithinIt) 
 }
 
 TEST_F(RemoteEngineTest, OllamaGetsOnlyTheSamplingThatAClientHasChosen) {
-  serve([](const FakeRequest& request) {
-    return request.is("GET /api/version ") ? ok(R"({"version":"0.24.0"})") : ollama(request);
-  });
+  serve(ollama("0.24.0"));
   ASSERT_EQ(launch(), "");
   for (const bool is_default : {true, false}) {
     auto generation = std::make_shared<prompt::Generation>(*chat("Hi"));
@@ -485,7 +480,7 @@ TEST_F(RemoteEngineTest, StopsDespitePendingAnswers) {
 
 TEST_F(RemoteEngineTest, ReportsALostServerAndFindsItAgain) {
   serve([](const FakeRequest& request) {
-    FakeReply said = ollama(request);
+    FakeReply said = some_server(request);
     if (request.says("hang")) { said = {"HTTP/1.1 200 OK\r\n", true}; }
     return said;
   });
@@ -508,7 +503,7 @@ TEST_F(RemoteEngineTest, ReportsALostServerAndFindsItAgain) {
 TEST_F(RemoteEngineTest, AJobWithoutOutputStartsOverWhenTheServerIsBack) {
   bool hangs = true;
   serve([&hangs](const FakeRequest& request) {
-    FakeReply said = ollama(request);
+    FakeReply said = some_server(request);
     if (request.is("POST /v1/chat/") && hangs) { said = {"HTTP/1.1 200 OK\r\n", true}; }
     return said;
   });
@@ -525,7 +520,7 @@ TEST_F(RemoteEngineTest, AJobWithoutOutputStartsOverWhenTheServerIsBack) {
 
 TEST_F(RemoteEngineTest, AJobThatWaitsForItsServerCanBeCancelled) {
   serve([](const FakeRequest& request) {
-    FakeReply said = ollama(request);
+    FakeReply said = some_server(request);
     if (request.is("POST /v1/chat/")) { said = {"HTTP/1.1 200 OK\r\n", true}; }
     return said;
   });
@@ -540,7 +535,7 @@ TEST_F(RemoteEngineTest, AJobThatWaitsForItsServerCanBeCancelled) {
 }
 
 TEST_F(RemoteEngineTest, AnswersQueriesOrSaysThatTheServerLacksThePath) {
-  serve(ollama);
+  serve(ollama("0.24.0"));
   ASSERT_EQ(launch(), "");
   std::optional<std::variant<openai::EngineReply, Failure>> version;
   std::optional<std::variant<openai::EngineReply, Failure>> props;

@@ -50,7 +50,7 @@ std::optional<std::string> version_in(const std::string& body) {
   return std::optional<std::string>(JsonReader(body, kLimits).root()["version"].if_text());
 }
 
-/// Returns whether Ollama's own API may lack `truncate` or `logprobs`. A build from source has the
+/// Returns whether Ollama's own API may lack `truncate`. A build from source has the
 /// version 0.0.0.
 bool is_older_ollama(std::string_view version) {
   constexpr unsigned kFirstMinor = 13;
@@ -167,7 +167,12 @@ class Discovery {
     }
     const auto about = co_await get(client_, "/api/version");
     if (const auto version = version_in(body_of(about))) {
-      co_await be_ollama(is_older_ollama(*version));
+      if (is_older_ollama(*version)) {
+        co_return Error{
+            "Ollama " + printable(*version) +
+            " drops the beginning of a long prompt without a word; update it to 0.13 or later"};
+      }
+      co_await be_ollama();
       co_return std::nullopt;
     }
     const auto models = co_await get(client_, "/api/v0/models");
@@ -218,10 +223,10 @@ class Discovery {
   }
 
   /// Ollama reports the context of loaded models only; otherwise it is in the model's settings.
-  asio::awaitable<void> be_ollama(bool is_older) {
+  asio::awaitable<void> be_ollama() {
     found_.traits.kind = "Ollama";
-    found_.traits.dialect.kind = is_older ? ServerKind::OlderOllama : ServerKind::Ollama;
-    if (!is_older) { found_.traits.habits.sampling = "{}"; }  // the Modelfile's
+    found_.traits.dialect.kind = ServerKind::Ollama;
+    found_.traits.habits.sampling = "{}";  // the Modelfile's
     found_.info.cuts_messages = true;
     found_.traits.forces_calls = false;
     openai::JsonWriter name;
@@ -268,9 +273,6 @@ class Discovery {
     if (found_.traits.counting == Counting::Estimate) {
       lack("cannot count tokens: long proposals are cut at an estimated " +
            std::to_string(TokenCounter::kBytesPerToken) + " bytes per token");
-    }
-    if (found_.traits.dialect.kind == ServerKind::OlderOllama) {
-      lack("before 0.13 ignores top_k, and drops the beginning of a long prompt: update it");
     }
     if (!found_.traits.fields.progress) {
       lack("sends nothing while it reads a prompt: the node assumes that it is working");

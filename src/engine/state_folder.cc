@@ -41,6 +41,13 @@ std::vector<StateFile> files_in(const std::string& folder) {
 }
 
 constexpr std::string_view kErased = "erased-";
+constexpr std::string_view kWritten = "written-";
+/// An empty file in a node's own folder, which becomes the note of the next erasure.
+constexpr const char* kSpareNote = "/spare";
+
+bool make_empty_file(const std::string& path) {
+  return bool(platform::File::open(path, platform::File::kWrite | platform::File::kCreate));
+}
 
 /// A full disk may refuse even an empty file, so this prefers to rename a node's spare one.
 bool leave_note(const std::string& folder, const std::string& note) {
@@ -74,8 +81,28 @@ Result<void> keep_chats(const std::string& folder, bool keeps) {
   return keeps ? make_private_folders(folder + kKeptStates) : remove_whole(folder + kKeptStates);
 }
 
-bool make_empty_file(const std::string& path) {
-  return bool(platform::File::open(path, platform::File::kWrite | platform::File::kCreate));
+bool make_own_folder(const StatePlace& place) {
+  if (!make_private_folders(place.scratch)) { return false; }
+  make_empty_file(place.scratch + kSpareNote);
+  return true;
+}
+
+bool take_from_budget(const StatePlace& place, std::uint64_t bytes, bool has_returned,
+                      std::int64_t now_s) {
+  constexpr std::uint64_t kUnitBytes = 64U << 10U;
+  const std::string today = std::string(kWritten) + std::to_string(now_s / 86'400);
+  std::error_code error;
+  for (const fs::directory_entry& it : fs::directory_iterator(place.folder, error)) {
+    const std::string name = it.path().filename().string();
+    if (name.starts_with(kWritten) && name != today) { (void)remove_whole(it.path()); }
+  }
+  const std::string note = place.folder + '/' + today;
+  make_empty_file(note);
+  const std::uint64_t units = fs::file_size(note, error) + (bytes / kUnitBytes) + 1;
+  const std::uint64_t budget = std::max(kDailyBytes, place.quota_bytes) / (has_returned ? 1 : 2);
+  if (error || units > budget / kUnitBytes) { return false; }
+  fs::resize_file(note, units, error);
+  return !error;
 }
 
 Result<void> erase_states(const std::string& folder, Erasure erasure) {

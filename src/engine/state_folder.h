@@ -14,14 +14,13 @@
 //   kept/           exists while the owner keeps chats; its files outlast the node
 //   murmur-XXXXXX/  one node's files, encrypted with a key that it has only in memory
 //   erased-WHAT-N   an empty file for each recent erasure, so that running engines follow
+//   written-DAY     an empty file whose size says how much was written on that day
 //
 // The name of a state's file ends with its sources, so that it can be erased without its engine.
 namespace murmur::engine {
 
 inline constexpr const char* kStatesFolder = "/states";
 inline constexpr const char* kKeptStates = "/kept";
-/// An empty file in a node's own folder, which becomes the note of the next erasure.
-inline constexpr const char* kSpareNote = "/spare";
 // The ends of the files' names, for this node's users and for those of other members.
 inline constexpr std::string_view kOwnState = ".own";
 inline constexpr std::string_view kMembersState = ".member";
@@ -38,7 +37,15 @@ struct StatePlace {
 /// Switching it off deletes what was kept.
 [[nodiscard]] Result<void> keep_chats(const std::string& folder, bool keeps);
 
-bool make_empty_file(const std::string& path);
+/// Makes the node's own folder, which the owner may have deleted. Returns whether it is there.
+bool make_own_folder(const StatePlace& place);
+
+/// Flash memory wears out, so all engines together write only so much in a day, or the quota.
+inline constexpr std::uint64_t kDailyBytes = std::uint64_t{8} << 30U;
+/// Counts bytes that are about to be written, unless they exceed the budget of the day. Chats that
+/// have had only one turn get half of it, since many never return.
+[[nodiscard]] bool take_from_budget(const StatePlace& place, std::uint64_t bytes, bool has_returned,
+                                    std::int64_t now_s);
 
 /// The source whose states are erased; empty: all states are.
 using Erasure = std::optional<prompt::Source>;

@@ -34,6 +34,19 @@ class StateFolder : public ::testing::Test {
   ScratchFolder folder_ = *ScratchFolder::make();
 };
 
+TEST_F(StateFolder, ADayHasABudgetOfWhichNewChatsGetHalf) {
+  const auto taken = [&](std::int64_t day, bool has_returned) {
+    int count = 0;
+    while (take_from_budget({folder_.path(), "", "", 1000}, kDailyBytes / 11, has_returned,
+                            day * 86'400) &&
+           ++count < 99) {}
+    return count;
+  };
+  EXPECT_EQ(taken(1, false), 5);
+  EXPECT_EQ(taken(1, true), 5);
+  EXPECT_EQ(taken(2, true), 10);
+}
+
 TEST_F(StateFolder, TheLeastRecentlyUsedFilesMakeRoomButNotForAnOlderOne) {
   using std::chrono::hours;
   put("a.own", hours(3));

@@ -1,14 +1,19 @@
 #include "models/elsewhere.h"
 
+#include <sqlite3.h>
+
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <filesystem>
 #include <optional>
+#include <regex>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "api/json/json_reader.h"
+#include "api/json/json_writer.h"
 #include "base/key_spelling.h"
 #include "base/text.h"
 #include "engine/child_process.h"
@@ -69,19 +74,72 @@ void read_layers(const Folder& root, const Folder& manifest, FoundModel& model, 
     }
   }
   const openai::Field layers = reader.root()["layers"];
+  if (layers.size() == 0) { return; }
+  model.parts.clear();
+  openai::JsonWriter preset;
+  preset.begin_object();
   for (const openai::Field& layer : layers.items(layers.size())) {
     const std::string type = text_in(layer, "mediaType");
-    if (type.ends_with(".image.model")) { model.path = blob_of(layer); }
+    if (type.ends_with(".image.model")) { model.parts.push_back(blob_of(layer)); }
+    if (type.ends_with(".image.system")) {
+      preset.member("system", to_valid_utf8(small_file(blob_of(layer))));
+    }
+    if (type.ends_with(".image.params") || type.ends_with(".image.messages")) {
+      const std::string json = small_file(blob_of(layer));
+      openai::JsonReader value(json, {.values = 100'000});
+      if (!value.problem()) {
+        preset.key(type.ends_with("params") ? "options" : "messages").raw(value.root().json());
+      }
+    }
     if (type.ends_with(".image.projector")) { model.projector = blob_of(layer); }
     if (type.ends_with(".image.adapter")) { model.obstacle = "it needs an adapter"; }
   }
+  model.path = model.parts.empty() ? "" : model.parts[0];
+  model.preset = preset.end_object().take();
+}
+
+/// Returns the folder that is set in Ollama's app for Mac and Windows, if any.
+std::string folder_of_ollamas_app() {
+  const std::string settings =
+      platform::user_folder("LOCALAPPDATA", "/Library/Application Support") + "/Ollama/db.sqlite";
+  std::string folder;
+  sqlite3* database = nullptr;
+  if (sqlite3_open_v2(settings.c_str(), &database, SQLITE_OPEN_READONLY, nullptr) == SQLITE_OK) {
+    const auto take = [](void* into, int /*count*/, char** values, char** /*names*/) {
+      *static_cast<std::string*>(into) = *values;
+      return 0;
+    };
+    sqlite3_exec(database, "SELECT ifnull(models, '') FROM settings", take, &folder, nullptr);
+  }
+  sqlite3_close(database);
+  return folder;
+}
+
+/// Returns the folders that are named in the unit of Ollama's service on Linux.
+std::vector<Folder> folders_of_ollamas_service() {
+  const std::regex setting(
+      R"x(^\s*Environment=.*?(?:"OLLAMA_MODELS=([^"]+)|OLLAMA_MODELS="([^"]+)|OLLAMA_MODELS=(\S+)))x");
+  std::vector<Folder> units = files_below("/etc/systemd/system/ollama.service.d", 0);
+  units.emplace_back("/etc/systemd/system/ollama.service");
+  std::vector<Folder> folders;
+  for (const Folder& unit : units) {
+    std::istringstream lines(small_file(unit));
+    std::smatch found;
+    for (std::string line; std::getline(lines, line);) {
+      if (std::regex_search(line, found, setting)) { folders.emplace_back(found.format("$1$2$3")); }
+    }
+  }
+  return folders;
 }
 
 void find_in_ollama(std::vector<FoundModel>& found) {
   std::vector<Folder> roots{platform::variable("OLLAMA_MODELS")};
   if (roots[0].empty()) {  // the user's own, and those of its service on Linux
-    roots = {Folder(platform::home_folder()) / ".ollama/models", "/usr/share/ollama/.ollama/models",
-             "/var/lib/ollama/.ollama/models", "/var/lib/ollama"};
+    roots = {folder_of_ollamas_app(), Folder(platform::home_folder()) / ".ollama/models"};
+    std::ranges::copy(folders_of_ollamas_service(), std::back_inserter(roots));
+    roots.insert(roots.end(), {"/usr/share/ollama/.ollama/models", "/var/lib/ollama/.ollama/models",
+                               "/var/lib/ollama"});
+    std::erase(roots, Folder());
   }
   for (const Folder& root : roots) {
     std::error_code error;
@@ -190,7 +248,11 @@ std::string engines_refusal(const std::string& path) {
 std::vector<std::pair<std::string, std::string>> files_of(const FoundModel& model) {
   const std::optional<SplitName> split = split_name(base_name(model.path));
   std::vector<std::pair<std::string, std::string>> files;
-  if (!split) { files.emplace_back(model.path, model.name + ".gguf"); }
+  const auto parts = static_cast<std::uint32_t>(model.parts.size());
+  if (!split && parts < 2) { files.emplace_back(model.path, model.name + ".gguf"); }
+  for (std::uint32_t i = 1; parts > 1 && i <= parts; ++i) {
+    files.emplace_back(model.parts[i - 1], split_file(model.name, i, parts));
+  }
   for (std::uint32_t i = 1; split && i <= split->count; ++i) {
     files.emplace_back(
         Folder(model.path).replace_filename(split_file(split->stem, i, split->count)).string(),
@@ -223,11 +285,12 @@ std::vector<FoundModel> find_elsewhere(const Store& store) {
       model.bytes += missing ? 0 : bytes;
       if (missing) { model.obstacle = "its download is incomplete"; }
     }
+    const std::string plain = model_name(model.name.substr(0, 100));
     const auto linked = std::ranges::find_if(stored, [&](const StoredModel& it) {
-      return std::filesystem::equivalent(it.path, model.path, missing);
+      return std::filesystem::equivalent(it.path, model.path, missing) &&
+             (it.name == plain || engine::preset_of(it.path) == model.preset);
     });
     model.is_linked = linked != stored.end();
-    const std::string plain = model_name(model.name.substr(0, 100));
     model.name = model.is_linked ? linked->name : plain;
     // A name of the catalogue stands for the catalogue's own file.
     for (int count = 1; !model.is_linked && (find_known(model.name) != nullptr ||
@@ -241,15 +304,16 @@ std::vector<FoundModel> find_elsewhere(const Store& store) {
 
 void inspect(FoundModel& model) {
   if (!model.obstacle.empty()) { return; }
-  const auto head = engine::check_gguf(model.path);
-  model.obstacle = head ? engines_refusal(model.path) : head.error().message.text();
+  // llama.cpp finds the further parts of a model by their names.
+  const Result<ScratchFolder> scratch = model.parts.size() > 1 ? ScratchFolder::make() : Error();
+  const std::string path = scratch ? link_found(Store(scratch->path()), model) : model.path;
+  const auto head = engine::check_gguf(path);
+  model.obstacle = head ? engines_refusal(path) : head.error().message.text();
   if (head && !head->accessory.empty()) { model.obstacle = "it is " + head->accessory; }
-  if (model.obstacle.starts_with(model.path + ": ")) {
-    model.obstacle.erase(0, model.path.size() + 2);
-  }
+  if (model.obstacle.starts_with(path + ": ")) { model.obstacle.erase(0, path.size() + 2); }
   // Ollama keeps some templates beside the file, in a language of its own.
   if (!model.obstacle.empty() || !head->has_chat_template) { return; }
-  model.figures = figures_of(model.path);
+  model.figures = figures_of(path);
   if (model.figures) { model.figures->name = planned_name(model.name); }
 }
 
@@ -261,7 +325,11 @@ std::string link_found(Store store, const FoundModel& model) {
   for (const auto& [path, file] : files) {
     if (!store.link_as(file, path)) { return model.path; }
   }
-  return store.path_of(files.front().second);
+  const std::string path = store.path_of(files.front().second);
+  if (model.preset != engine::kNoPreset) {
+    (void)write_private_file(engine::preset_path(path), model.preset);
+  }
+  return path;
 }
 
 }  // namespace murmur::models

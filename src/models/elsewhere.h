@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/preset.h"
 #include "models/store.h"
 
 // The models that Ollama, LM Studio and Hugging Face's tools have stored for this user. Nothing
@@ -22,6 +23,8 @@ struct FoundModel {
   std::string obstacle = {};  ///< why it cannot load; inspect() finds more
   std::string name = {};      ///< that it has in the models folder, or would get there
   bool is_linked = false;
+  std::vector<std::string> parts = {};  ///< of a split model of Ollama's, from `path` on
+  std::string preset = std::string(engine::kNoPreset);
   std::optional<KnownModel> figures = {};  ///< set by inspect() if it can chat
 };
 
@@ -34,8 +37,8 @@ struct FoundModel {
 /// Lets the bundled engine try the file, which takes a moment. Sets its obstacle or its figures.
 void inspect(FoundModel& model);
 
-/// Lists the model in the store, and returns the path to load. That is its own if the system makes
-/// no links.
+/// Lists the model in the store, and returns the path to load. That is its own if no link can
+/// be made.
 [[nodiscard]] std::string link_found(Store store, const FoundModel& model);
 
 }  // namespace murmur::models

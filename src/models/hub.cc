@@ -139,7 +139,8 @@ Sentence refusal(const Hub& hub, const WebHead& head, const std::string& what) {
              ", which is sent only over https; HF_ENDPOINT is " + origin_of(hub.endpoint);
     }
     return what + ": your token has no access" + status + "; accept its terms on its page there" +
-           (is_gated ? "" : ", if it has any") + ", and check HF_TOKEN";
+           (is_gated ? "" : ", if it has any") +
+           ", and check HF_TOKEN, or log in again if its token has expired";
   }
   const Sentence refused = say("hub_refused", what, head.status);
   return said.empty() ? refused : say("about", refused, said);

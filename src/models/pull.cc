@@ -93,6 +93,7 @@ class Pull {
   [[nodiscard]] std::optional<Result<Pulled>> copy(std::vector<PullPlan> copies);
   [[nodiscard]] Result<Pulled> carry_out(PullPlan plan);
   /// Registers the plan's model if its very file is here under its name, or in another program.
+  /// It then outlasts that program.
   void adopt_own_files(const PullPlan& plan);
 
   [[nodiscard]] Result<PullPlan> plan(const HubReference& wanted, const Listing& listed);
@@ -314,8 +315,8 @@ void Pull::adopt_own_files(const PullPlan& plan) {
   Manifest adopted = plan.manifest;
   for (const std::string& path : same) {
     const PlannedFile& file = plan.files[adopted.files.size()];
-    if (!store_.link_as(file.name, path)) { return; }
     if (auto begun = PartFile::open(store_.path_of(file.name))) { begun->discard(); }
+    if (!store_.adopt_as(file.name, path)) { return; }
     adopted.files.push_back({file.name, *file.bytes, file.sha256});
     callbacks_.say("using " + path + ", which is the same file");
   }

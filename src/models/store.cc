@@ -12,6 +12,7 @@
 #include "base/key_spelling.h"
 #include "base/say.h"
 #include "engine/gguf_check.h"
+#include "engine/preset.h"
 #include "models/catalogue.h"
 #include "models/hub.h"
 #include "models/names.h"
@@ -135,7 +136,7 @@ Error cannot_remove(const fs::path& path, const std::error_code& ec) {
 
 /// Returns whether the file, or the part of one, belongs to that model.
 bool is_of(std::string_view file, const std::string& name) {
-  if (file == name + ".json") { return true; }
+  if (file == name + ".json" || file == name + std::string(engine::kPresetEnding)) { return true; }
   if (file.ends_with(".part.json")) { file = file.substr(0, file.rfind('.')); }
   file = without_part(file).value_or(file);
   return (has_model_name(file) && stem_of(file) == name) || file == engine::projector_file(name);
@@ -238,17 +239,49 @@ bool Store::link_as(const std::string& file, const std::string& path) {
   std::error_code ignored;
   if (!fs::exists(path_of(file), ignored)) { fs::remove(path_of(file), ignored); }
   fs::create_symlink(fs::absolute(path, ignored), path_of(file), ignored);
+  // Windows lets few users make a symbolic link.
+  if (const std::string note = engine::preset_path(path_of(file));
+      !fs::exists(path_of(file), ignored)) {
+    fs::create_hard_link(path, path_of(file), ignored);
+    if (!ignored && !fs::exists(note, ignored) &&
+        !write_private_file(note, std::string(engine::kNoPreset))) {
+      fs::remove(path_of(file), ignored);
+    }
+  }
   return fs::equivalent(path, path_of(file), ignored);
+}
+
+bool Store::adopt_as(const std::string& file, const std::string& path) {
+  std::error_code error;
+  const std::string own = path_of(file);
+  if (fs::is_symlink(own, error) || !fs::equivalent(path, own, error)) {
+    const fs::path source = fs::canonical(path, error);
+    const std::string part = own + std::string(kPart);
+    fs::remove(part, error);
+    fs::create_hard_link(source, part, error);
+    if (error && room_for(*this, fs::file_size(source, error))) {
+      fs::copy_file(source, part, error);
+    } else if (!fs::exists(part, error)) {
+      return false;
+    }
+    if (error || !platform::replace_file(part, own)) {
+      platform::remove_file(part);
+      return false;
+    }
+  }
+  platform::remove_file(engine::preset_path(own));
+  return true;
 }
 
 Result<std::uint64_t> Store::remove(const std::string& name) {
   std::uint64_t bytes = 0;
+  const bool has_note = engine::is_linked(path_of(name + ".gguf"));
   for (const File& file : files_in(folder_)) {
     if (!is_of(file.name, name)) { continue; }
     // A projector that was pulled by its own name stays.
     if (file.name == engine::projector_file(name) && manifest_of(stem_of(file.name))) { continue; }
     std::error_code ec;
-    if (!fs::is_symlink(path_of(file.name), ec)) { bytes += file.bytes; }
+    if (!has_note && !fs::is_symlink(path_of(file.name), ec)) { bytes += file.bytes; }
     fs::remove(path_of(file.name), ec);
     if (ec) { return cannot_remove(path_of(file.name), ec); }
   }

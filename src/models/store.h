@@ -67,8 +67,9 @@ struct UnfinishedModel {
 inline constexpr std::uint64_t kDiskReserveBytes = 500'000'000;
 
 /// The models folder: a file NAME.gguf for each model, or NAME-00001-of-00003.gguf and so on;
-/// mmproj-NAME.gguf if it sees; NAME.json if it was pulled; FILE.part and FILE.part.json during a
-/// pull; locks; and `hub` (supply.h). Errors are one line that names the path.
+/// mmproj-NAME.gguf if it sees; NAME.json if it was pulled; NAME.link.json (engine/preset.h);
+/// FILE.part and FILE.part.json during a pull; locks; `hub` and `failed` (supply.h); and `offers`
+/// (daemon/named/shelf.h). Errors are one line that names the path.
 class Store {
  public:
   /// Downloads leave `reserve_bytes` of the disk free.
@@ -96,6 +97,9 @@ class Store {
   void link(const std::string& path);
   /// Makes the link `file`, in place of one that dangles. Returns whether it leads to `path`.
   bool link_as(const std::string& file, const std::string& path);
+  /// Makes `file` a file of its own with the content of `path`, in place of a link. On one disk,
+  /// both share their room. Returns whether that has worked.
+  bool adopt_as(const std::string& file, const std::string& path);
   /// Deletes everything of a model, including an incomplete pull. Returns the number of deleted
   /// bytes. Of a linked model, deletes only the link. Requires its lock.
   [[nodiscard]] Result<std::uint64_t> remove(const std::string& name);

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <fstream>
+#include <iterator>
 #include <map>
 
 #include "base/hash.h"
 #include "models/pull.h"
 #include "platform/files.h"
+#include "platform/process.h"
 
 namespace murmur::models {
 namespace {
@@ -54,7 +56,24 @@ HubAnswers answers_of(const Store& store) {
   return hub ? answers_of(store, *hub) : HubAnswers();
 }
 
+std::uint64_t program_bytes() {
+  return platform::status_of(platform::program_to_restart()).value_or(platform::FileStatus()).bytes;
+}
+
 }  // namespace
+
+void note_failed_trial(const Store& store, const std::string& model) {
+  std::string text = std::to_string(program_bytes()) + "\n" + model + "\n";
+  for (const std::string& it : failed_trials(store)) { text += it + "\n"; }
+  (void)write_private_file(store.path_of("failed"), text);
+}
+
+std::vector<std::string> failed_trials(const Store& store) {
+  std::ifstream file(store.path_of("failed"));
+  std::uint64_t program = 0;
+  if (!(file >> program) || program != program_bytes()) { return {}; }
+  return {std::istream_iterator<std::string>(file), {}};
+}
 
 void note_supply(const Store& store, const Hub& hub, std::string_view model, std::uint64_t bytes) {
   HubAnswers answers = answers_of(store, hub);

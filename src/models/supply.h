@@ -17,6 +17,11 @@ namespace murmur::models {
 /// Notes the size of the model's download; 0 means that the hub refuses it.
 void note_supply(const Store& store, const Hub& hub, std::string_view model, std::uint64_t bytes);
 
+/// Notes that a model has failed its trial on this device, so that it is not offered again.
+void note_failed_trial(const Store& store, const std::string& model);
+/// Returns the models that have failed with this program. Another release may run them well.
+[[nodiscard]] std::vector<std::string> failed_trials(const Store& store);
+
 // These go by the hub that the environment names.
 
 [[nodiscard]] bool is_refused(const Store& store, std::string_view model);

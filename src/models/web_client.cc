@@ -112,12 +112,21 @@ WebClient::WebClient(const Hub& hub, std::function<bool()> go_on, std::chrono::s
 Result<WebHead, TransferError> WebClient::get(std::string url,
                                               const std::vector<std::string>& fields,
                                               const OnHead& on_head, const OnBytes& on_bytes) {
+  bool is_token_refused = false;  // an expired one is refused even for a public model
   for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
-    Response response(*this, on_head, on_bytes);
-    const CURLcode code = exchange(url, fields, response);
+    const std::string token = is_token_refused ? "" : authorization(hub_, url);
+    const OnHead on_other_head = [&](const WebHead& head) {
+      return (token.empty() || head.status != 401) && on_head(head);
+    };
+    Response response(*this, on_other_head, on_bytes);
+    const CURLcode code = exchange(url, fields, token, response);
     // A write error means that take_body() ended the request.
     if (code != CURLE_OK && code != CURLE_WRITE_ERROR) { return error_of(code, url); }
     response.take_head();
+    if (!token.empty() && response.head().status == 401) {
+      is_token_refused = true;
+      continue;
+    }
     if (response.refused() || !response.head().is_redirect()) { return response.head(); }
     const std::string from = origin_of(url) + ": redirects ";
     const auto next = parse_url(std::string(response.head().field("location")), url);
@@ -131,11 +140,10 @@ Result<WebHead, TransferError> WebClient::get(std::string url,
 }
 
 CURLcode WebClient::exchange(const std::string& url, const std::vector<std::string>& fields,
-                             Response& response) {
+                             const std::string& token, Response& response) {
   FieldList list(nullptr, &curl_slist_free_all);
   add(list, "Accept-Encoding: identity");  // ranges and hashes are those of the unencoded file
   for (const std::string& field : fields) { add(list, field); }
-  const std::string token = authorization(hub_, url);
   if (!token.empty()) { add(list, "Authorization: " + token); }
   CURL* const curl = curl_.get();
   curl_easy_setopt(curl, CURLOPT_URL, url.c_str());

@@ -20,7 +20,8 @@ namespace murmur::models {
 
 /// Gets files from the hub and other web servers with libcurl, one at a time; each call blocks.
 /// Uses the proxies that HTTPS_PROXY and the like name. Follows redirects, but never from https to
-/// http, and sends the hub's token to no other server.
+/// http, and sends the hub's token to no other server. If the hub refuses the token, it asks
+/// once more without it.
 class WebClient {
  public:
   static constexpr int kRedirectsMax = 10;
@@ -50,7 +51,7 @@ class WebClient {
   class Response;
   /// Sends one request, and returns when `response` has ended.
   CURLcode exchange(const std::string& url, const std::vector<std::string>& fields,
-                    Response& response);
+                    const std::string& token, Response& response);
   /// Explains why a request to `url` has failed.
   [[nodiscard]] TransferError error_of(CURLcode code, const std::string& url) const;
 

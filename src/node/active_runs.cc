@@ -140,6 +140,13 @@ void ActiveRuns::on(const TextsRanked& input) {
   }
 }
 
+void ActiveRuns::on(const WorkDone& input) {
+  const auto found = runs_.find(input.run);
+  if (found == runs_.end()) { return; }
+  found->second.run.worked();
+  touched_.push_back(input.run);
+}
+
 void ActiveRuns::on(Instant now, const ProposalText& input, Effects& out) {
   const auto found = calls_.find(input.call);
   if (found == calls_.end()) { return; }
@@ -329,6 +336,9 @@ bool ActiveRuns::carry_out(Instant now, ActiveRun& active, Effects& out) {
               active.ranking = ranking_ids_.next();
               out.actions.emplace_back(
                   RankTexts{active.ranking, start.ranking->query, start.ranking->texts});
+            },
+            [&](moa::StartWork& start) {
+              out.actions.emplace_back(DoWork{active.id, std::move(start.work)});
             },
             [&](const moa::TaskNews& news) {
               if (!reports_tasks_) { return; }

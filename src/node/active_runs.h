@@ -49,6 +49,7 @@ class ActiveRuns {
                    ByteCount traffic, Effects& out);
 
   void on(const TextsRanked& input);
+  void on(const WorkDone& input);
 
   // From peers that were asked.
   void on(Instant now, const ProposalText& input, Effects& out);

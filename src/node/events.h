@@ -159,6 +159,11 @@ struct TextsRanked {
   Sentence failure = {};       ///< the reason then, for the user
 };
 
+/// Follows each DoWork, in a later step.
+struct WorkDone {
+  RunId run;
+};
+
 // From the cluster.
 
 /// This node is part of a cluster from now on. May come only once. Requires that Setup has
@@ -209,7 +214,7 @@ using Input =
                  ProposalEnded, ProposalRefused, PeerLoad, PeerFailed, Generated, JobEnded,
                  EngineReady, EngineLost, ClusterEntered, ClusterMoved, GossipHeard, DrainStarted,
                  DeadlineReached, RerankerChanged, TextsRanked, VerdictGiven, DeviceRenamed,
-                 LendingChanged, SplitChanged, JobsBesideChanged, PowerChanged>;
+                 LendingChanged, SplitChanged, JobsBesideChanged, PowerChanged, WorkDone>;
 
 // The output of a node: orders for the driver, and news for observers.
 
@@ -231,6 +236,12 @@ struct RankTexts {
   RankingId ranking;
   std::string query;
   std::vector<std::string> texts;
+};
+
+/// Has a slow calculation done on another thread.
+struct DoWork {
+  RunId run;
+  std::function<void()> work;
 };
 
 // To peers.
@@ -287,9 +298,9 @@ struct ReplyEnd {
 };
 
 /// Add new types at the end: the trace hashes of simulations contain the positions in this list.
-using Action =
-    std::variant<StartJob, CancelJob, AskPeer, CancelCall, AttachPeer, DetachPeer, GossipOrder,
-                 ReplyPiece, ReplyProposalPiece, ReplyEnd, ReplyProgress, ReplyReading, RankTexts>;
+using Action = std::variant<StartJob, CancelJob, AskPeer, CancelCall, AttachPeer, DetachPeer,
+                            GossipOrder, ReplyPiece, ReplyProposalPiece, ReplyEnd, ReplyProgress,
+                            ReplyReading, RankTexts, DoWork>;
 
 // For observers: logs, metrics, dashboards, the simulator's checkers. They may be dropped; no
 // protocol needs them.

@@ -124,6 +124,7 @@ class NodeCore {
   void on(Instant /*now*/, const RerankerChanged& input, Effects& /*out*/) {
     reranker_ = input.model;
   }
+  void on(Instant /*now*/, const WorkDone& input, Effects& /*out*/) { runs_.on(input); }
   void on(Instant /*now*/, const TextsRanked& input, Effects& /*out*/) { runs_.on(input); }
   void on(Instant /*now*/, const JobsBesideChanged& input, Effects& /*out*/) {
     jobs_beside_ = input.jobs;

@@ -111,6 +111,8 @@ void allow_descriptors(std::uint64_t wanted);
 /// Lets this process take so much more memory and so much core time. It leaves no core dump, and
 /// is the first to be killed when memory runs out.
 void limit_this_process(std::uint64_t more_bytes, Duration core_time);
+/// Has large blocks of memory go back to the system as soon as they are freed.
+void return_freed_memory();
 /// Gives the calling thread a name for tools such as top.
 void name_this_thread(const char* name);
 

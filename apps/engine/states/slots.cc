@@ -49,8 +49,7 @@ Slots::Slots(Setup setup)
 void Slots::change(hooks::Slot slot, Summary request, StatePtr fetched) {
   const std::scoped_lock lock(mutex_);
   const Summary held = refresh(slot);
-  request.label.custody.sources =
-      store_.with_catalogue([&](Catalogue& it) { return it.sources_of(request, held); });
+  store_.with_catalogue([&](Catalogue& it) { it.link_to_earlier(request, held); });
   const std::size_t present = held.usable_for(request);
   const bool is_longer = fetched && fetched->prompt.tokens.size() > present;
   const StatePtr better = is_longer ? std::move(fetched) : store_.take_for(request, present);

@@ -3,6 +3,7 @@
 #include <server-task.h>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,14 +19,19 @@ struct State {
 };
 using StatePtr = std::shared_ptr<const State>;
 
-/// A file that AES-GCM encrypts and guards against damage. Its key depends on its name, so a name
-/// is written only once. Only the release that wrote it can read it.
+/// A file that AES-GCM encrypts and guards against damage. Its key depends on its name, and it only
+/// grows, so no place is written twice. Only the release that wrote it can read it.
+///
+/// It has a state's bytes in pieces, then a head that lists them, and last the head's place. A
+/// later turn adds the pieces that are new, and another head.
 struct StateFile {
   std::string path;
   std::string secret;
 
-  /// Leaves no file if it fails.
-  void write(const Summary& summary, const State& state) const;
+  /// Leaves no file if it fails, or if `may_add` refuses the number of bytes. Only one that
+  /// `is_new` is created, so an erased one cannot begin again under its key.
+  void write(bool is_new, const Summary& summary, const State& state,
+             const std::function<bool(std::uint64_t)>& may_add) const;
   /// These return nothing for a file that is missing or damaged.
   [[nodiscard]] std::optional<Summary> read_summary() const;
   [[nodiscard]] StatePtr read() const;

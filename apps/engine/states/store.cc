@@ -16,6 +16,17 @@ namespace murmur::states {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+/// Returns whether two files differ only in the random part of their names.
+bool are_alike(const StateFile& one, const StateFile& other) {
+  const auto sources = [](std::string_view path) { return path.substr(path.rfind('-') + 1); };
+  return !one.path.empty() && sources(one.path) == sources(other.path) &&
+         fs::path(one.path).parent_path() == fs::path(other.path).parent_path();
+}
+
+}  // namespace
+
 std::int64_t unix_time_s() { return std::chrono::system_clock::now().time_since_epoch() / 1s; }
 
 bool is_erased_by(engine::Erasure erasure, const Label& label) {
@@ -58,7 +69,7 @@ StateFile Store::new_file(const Label& label) const {
   const prompt::Asker asker = label.custody.asker;
   const bool stays = asker != prompt::Asker::Member && engine::keeps_chats(place_.folder);
   const std::string folder = stays ? place_.folder + engine::kKeptStates : place_.scratch;
-  if (place_.quota_bytes == 0 || !platform::status_of(folder)) { return {}; }
+  if (place_.quota_bytes == 0 || !(stays || make_own_folder(place_))) { return {}; }
   std::string name = prefix_ + to_hex(crypto::random_key().bytes().substr(0, 12));
   name += '-' + label.custody.sources.to_text();
   name += asker == prompt::Asker::Own ? engine::kOwnState : engine::kMembersState;
@@ -125,30 +136,50 @@ void Store::write_all() {
 }
 
 void Store::carry_out(const Catalogue::Orders& orders) {
+  std::vector<std::tuple<StateFile, bool, Summary, StatePtr>> work;
+  for (const Id id : orders.to_write) {
+    const Summary& summary = catalogue_.entries().at(id);
+    Place& place = places_.at(id);
+    place.file = new_file(summary.label);
+    bool is_new = true;
+    if (const auto earlier = orders.earlier.find(id); earlier != orders.earlier.end()) {
+      StateFile& old = places_.at(earlier->second).file;
+      finish_writing();
+      const auto status = are_alike(old, place.file) ? platform::status_of(old.path) : std::nullopt;
+      is_new = !status || status->bytes > 2 * summary.bytes;  // then most of it is stale
+      if (!is_new) { place.file = std::exchange(old, {}); }
+    }
+    work.emplace_back(place.file, is_new, summary, place.state);
+  }
   for (const Id id : orders.to_delete) { drop(id); }
-  if (orders.to_write.empty()) { return; }
+  if (work.empty()) { return; }
   finish_writing();
   std::vector<Id> gone;  // any engine may have needed their room
   for (const auto& [id, it] : places_) {
     if (!it.state && !platform::status_of(it.file.path)) { gone.push_back(id); }
   }
   for (const Id id : gone) { drop(id); }
-  std::vector<std::tuple<StateFile, Summary, StatePtr>> work;
-  for (const Id id : orders.to_write) {
-    const Summary& summary = catalogue_.entries().at(id);
-    Place& place = places_.at(id);
-    place.file = new_file(summary.label);
-    work.emplace_back(place.file, summary, std::move(place.state));
-  }
+  for (const Id id : orders.to_write) { places_.at(id).state = nullptr; }
   writing_ = std::async(std::launch::async, [this, work = std::move(work)]() mutable {
-    for (auto& [file, summary, state] : std::exchange(work, {})) {
-      const std::int64_t age_s = unix_time_s() - summary.used_at_s;
-      if (file.path.empty() || !make_room_for_state(place_, summary.bytes, age_s)) { continue; }
-      file.write(summary, *state);
-      std::error_code none;
-      fs::last_write_time(file.path, fs::file_time_type::clock::now() - (age_s * 1s), none);
+    for (const auto& [file, is_new, summary, state] : std::exchange(work, {})) {
+      if (!file.path.empty()) { write(file, is_new, summary, *state); }
     }
   });
+}
+
+void Store::write(const StateFile& file, bool is_new, const Summary& summary,
+                  const State& state) const {
+  const std::int64_t age_s = unix_time_s() - summary.used_at_s;
+  const auto set_age = [&] {
+    std::error_code none;
+    fs::last_write_time(file.path, fs::file_time_type::clock::now() - (age_s * 1s), none);
+  };
+  set_age();  // or an earlier turn would be the first to make room
+  file.write(is_new, summary, state, [&](std::uint64_t bytes) {
+    return take_from_budget(place_, bytes, summary.has_returned, unix_time_s()) &&
+           make_room_for_state(place_, bytes, age_s);
+  });
+  set_age();
 }
 
 void Store::drop(Id id) {

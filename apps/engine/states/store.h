@@ -52,6 +52,7 @@ class Store {
   };
 
   [[nodiscard]] StateFile new_file(const Label& label) const;
+  void write(const StateFile& file, bool is_new, const Summary& summary, const State& state) const;
   void find_files(const std::string& folder, const std::string& secret);
   // These require the lock.
   [[nodiscard]] StatePtr state_of(Id id);

@@ -16,6 +16,9 @@ namespace {
 /// Nothing is gained by giving up on the last member. If it dies, its connection shows that.
 constexpr Duration kLastWriterPause = 1h;
 
+/// By size alone, this is a model of about half the size.
+constexpr double kOddsShareMin = 0.6;
+
 /// Makes the task go on from the end of `text`, with the tokens that are left.
 void continue_text(Task& task, const std::string& text) {
   auto continued = std::make_shared<prompt::Conversation>(*task.prompt.conversation);
@@ -39,6 +42,16 @@ bool waits_until(Instant limit, const TaskPtr& task, CancelReason reason, const 
 
 TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration starts_within) {
   MURMUR_ASSERT(task.member.has_value());
+  const std::vector<Member> members = run.cluster.members();
+  const auto rated = std::ranges::find(members, task.member->node, &Member::node);
+  const double odds = rated == members.end() ? 0 : rated->odds();
+  const bool is_weak = is_begun(run) && odds > 0 && odds < kOddsShareMin * odds_;
+  if (is_weak && writer_->task.gate->anything_sent()) {
+    orders.end(Failure{FailureKind::EngineFailed, say("no_equal_writer", writer_->node)});
+    return writer_;
+  }
+  if (is_weak) { writer_ = nullptr; }
+  if (!is_begun(run)) { odds_ = odds; }
   if (is_begun(run)) {
     task.gate = writer_->task.gate;
     task.gate->guard();
@@ -55,7 +68,7 @@ TaskPtr Relay::start(const RunView& run, Orders& orders, Task task, Duration sta
   pause_max_ = run.plan.layer_deadline;
   const bool is_patient = pause_max_ >= Plan().layer_deadline;  // a shorter one means a hurry
   reading_max_ = reading_limit(run.plan, task);
-  if (++writers_ >= run.cluster.members().size() && is_patient && pause_max_ < kLastWriterPause) {
+  if (++writers_ >= members.size() && is_patient && pause_max_ < kLastWriterPause) {
     pause_max_ = kLastWriterPause;
     task.due = run.now + pause_max_;  // so its queue takes the task, too
   }

@@ -11,7 +11,8 @@
 namespace murmur::moa {
 
 /// Has one member at a time write the answer while the client watches. If a writer fails, the next
-/// one continues the text that the client has seen.
+/// one continues the text that the client has seen. If its model is much weaker, the run ends
+/// instead, or it begins anew if the client has seen nothing.
 class Relay {
  public:
   /// Starts a writer, and sets the task's gate. Requires Task::member, and that the one before has
@@ -23,7 +24,10 @@ class Relay {
   /// Gives the gates of further writers AnswerGate::hold_while().
   void hold_while(AnswerGate::Doubt doubt) { doubt_ = doubt; }
   /// Takes a shown task that has ended as the writer so far.
-  void follow(TaskPtr writer) { writer_ = std::move(writer); }
+  void follow(TaskPtr writer) {
+    writer_ = std::move(writer);
+    odds_ = writer_->task.member ? writer_->task.member->odds() : 0;
+  }
   /// Call it in every step. Returns true while a writer works.
   [[nodiscard]] bool waits(const RunView& run, Orders& orders) const;
 
@@ -42,6 +46,7 @@ class Relay {
   Duration starts_within_ = Duration::max();
   Duration pause_max_{0};
   Duration reading_max_{0};  // if longer, it is the limit until the writer has text
+  double odds_ = 0;          // of the model that has begun the text; 0: not known
   std::size_t writers_ = 0;  // so far
 };
 

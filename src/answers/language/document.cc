@@ -1,6 +1,8 @@
 #include "answers/language/document.h"
 
 #include <algorithm>
+#include <array>
+#include <boost/sort/spreadsort/integer_sort.hpp>
 #include <set>
 #include <utility>
 
@@ -104,7 +106,49 @@ void cut(Document& document) {
   add_parts(document);
 }
 
+void add_postings(Document& document) {
+  std::vector<Posting>& postings = document.postings;
+  std::array<std::size_t, 1024> recent{};  // for a term's last bits, the posting that was made last
+  for (std::uint32_t i = 0; i < document.passages.size(); ++i) {
+    const std::vector<Term> terms = terms_in(document.passages[i].span.in(document.source.text));
+    document.passages[i].terms = static_cast<std::uint32_t>(terms.size());
+    for (const Term term : terms) {
+      std::size_t& last = recent.at(term % recent.size());
+      const Posting once{term, i & Posting::kPassageMax};
+      if (last < postings.size() && postings[last].order() == once.order() &&
+          postings[last].times < Posting::kTimesMax) {
+        ++postings[last].times;
+      } else {
+        last = postings.size();
+        postings.push_back(once);
+      }
+    }
+  }
+  boost::sort::spreadsort::integer_sort(
+      postings.begin(), postings.end(),
+      [](Posting it, unsigned bits) { return it.order() >> bits; },
+      [](Posting a, Posting b) { return a.order() < b.order(); });
+}
+
 }  // namespace
+
+std::uint64_t counted_tokens(const Source& source) {
+  std::uint64_t tokens = 0;
+  std::uint32_t at = 0;
+  for (const Table& table : source.tables) {
+    tokens += prompt::estimated_tokens(
+                  Span{std::exchange(at, table.rows.end), table.rows.begin}.in(source.text)) +
+              (prompt::estimated_tokens(table.rows.in(source.text)) / 10);
+  }
+  return tokens + prompt::estimated_tokens(std::string_view(source.text).substr(at));
+}
+
+std::size_t parsed_bytes_max(const Source& source) {
+  std::size_t bytes = 0;
+  for (const Table& table : source.tables) { bytes += table.rows.end - table.rows.begin; }
+  // With its text and its index, a large table then takes less than four times its file.
+  return std::min(16 * bytes, std::max<std::size_t>(3 * bytes / 2, 4U << 20U));
+}
 
 std::uint32_t line_start(std::string_view text, std::uint32_t byte) {
   return static_cast<std::uint32_t>(text.substr(0, byte).rfind('\n') + 1);
@@ -118,12 +162,7 @@ Document index(Source source) {
   hash.add(text);
   document.hash = hash.value();
   cut(document);
-  for (std::uint32_t i = 0; i < document.passages.size(); ++i) {
-    const std::vector<Term> terms = terms_in(document.passages[i].span.in(text));
-    document.passages[i].terms = static_cast<std::uint32_t>(terms.size());
-    for (const Term term : terms) { document.postings.push_back({term, i}); }
-  }
-  std::ranges::sort(document.postings);
+  add_postings(document);
   return document;
 }
 
@@ -135,7 +174,8 @@ Document slice(const Document& document, Range passages) {
   add_parts(part);
   for (const Posting posting : document.postings) {
     if (posting.passage < passages.first || posting.passage >= passages.end) { continue; }
-    part.postings.push_back({posting.term, posting.passage - passages.first});
+    part.postings.push_back(
+        {posting.term, (posting.passage - passages.first) & Posting::kPassageMax, posting.times});
   }
   return part;
 }

@@ -17,9 +17,9 @@ struct Sheet;
 
 namespace murmur::document {
 
-/// The most that one request may have read, in estimated tokens and in bytes of text.
+/// The most that one request may have read, in tokens as counted_tokens() has them and in bytes.
 inline constexpr std::size_t kTokensMax = 5'000'000;
-inline constexpr std::size_t kTextBytesMax = 64U << 20U;
+inline constexpr std::size_t kTextBytesMax = 128U << 20U;
 
 /// A range of bytes in a text.
 struct Span {
@@ -77,6 +77,9 @@ struct Source {
   std::vector<std::uint32_t> hidden = {};  ///< the first byte of each hidden row; ascending
 };
 
+/// Returns the estimated tokens of a text. Those in tables count a tenth, since code reads them.
+[[nodiscard]] std::uint64_t counted_tokens(const Source& source);
+
 /// A few whole sentences: the unit that is searched.
 struct Passage {
   Span span;
@@ -96,12 +99,16 @@ struct Range {
 /// A word without its case and its ending, as a hash.
 using Term = std::uint32_t;
 
-/// One occurrence of a term.
+/// Occurrences of a term in a passage, which may have several such postings.
 struct Posting {
+  static constexpr std::uint32_t kPassageMax = (1U << 25U) - 1;  ///< more than a text can have
+  static constexpr std::uint32_t kTimesMax = 127;
   Term term = 0;
-  std::uint32_t passage = 0;
+  std::uint32_t passage : 25 = 0;
+  std::uint32_t times : 7 = 1;
 
-  friend auto operator<=>(const Posting&, const Posting&) = default;
+  [[nodiscard]] std::uint64_t order() const { return (std::uint64_t{term} << 32U) | passage; }
+  friend bool operator==(Posting, Posting) = default;
 };
 
 struct Vectors;  // vectors.h
@@ -112,6 +119,9 @@ struct ParsedTable {
   std::shared_ptr<const table::Sheet> sheet;
   std::map<std::uint64_t, std::string> labels;  ///< of table::Meanings, by the hash of its grammar
 };
+
+/// Returns the size of the largest sheet that a document may keep. A larger one is read again.
+[[nodiscard]] std::size_t parsed_bytes_max(const Source& source);
 
 /// A file with pages that still need text recognition.
 struct Scanned {
@@ -128,7 +138,7 @@ struct Document {
   std::vector<Passage> passages;  ///< in order; only white space lies between them
   /// Consecutive passages: the unit that a member reads, and that the user sees counted.
   std::vector<Range> parts;
-  std::vector<Posting> postings;  ///< sorted
+  std::vector<Posting> postings;  ///< sorted by their order()
   /// The node that holds the document fills these as time passes, so no run reads them. Null: it
   /// gets none.
   std::shared_ptr<Vectors> vectors = nullptr;
@@ -139,7 +149,7 @@ struct Document {
 };
 using DocumentPtr = std::shared_ptr<const Document>;
 
-/// Cuts and indexes a text. It takes about a second for 5 MB, so a node does this outside its own
+/// Cuts and indexes a text. It takes up to a second for 5 MB, so a node does this outside its own
 /// thread. A text of white space has no passages.
 [[nodiscard]] Document index(Source source);
 

@@ -55,11 +55,11 @@ void each_passage_with(const Collection& collection, Term term, const Take& take
     const Range all = collection.passages_of_file(file);
     auto next = std::ranges::lower_bound(postings, term, {}, &Posting::term);
     const auto take_next = [&](std::uint32_t passage, double in_name) {
-      const auto begin = next;
-      next = std::find_if(next, postings.end(), [&](Posting it) {
-        return it != Posting{term, passage};
-      });
-      take(all.first + passage, in_name + static_cast<double>(next - begin));
+      double times = in_name;
+      for (; next != postings.end() && next->term == term && next->passage == passage; ++next) {
+        times += next->times;
+      }
+      take(all.first + passage, times);
     };
     if (collection.is_named(file, term)) {
       for (std::uint32_t i = 0; i < all.end - all.first; ++i) { take_next(i, 1); }

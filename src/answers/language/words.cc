@@ -14,10 +14,12 @@
 #include <memory>
 #include <numeric>
 #include <optional>
+#include <utility>
 
 #include "answers/language/characters.h"
 #include "answers/language/sentences.h"
 #include "base/hash.h"
+#include "base/key_spelling.h"
 #include "base/result.h"
 #include "base/text.h"
 
@@ -27,8 +29,6 @@ namespace {
 /// Longer words are compared by this many letters. That removes most endings in any language that
 /// has them, and needs no knowledge of the language.
 constexpr int kStemLetters = 5;
-
-constexpr std::string_view kDigits = "0123456789";
 
 using Breaks = std::unique_ptr<icu::BreakIterator>;
 
@@ -62,6 +62,7 @@ Breaks breaks_by() {
 
 /// Returns the character at `at`, and moves behind it.
 UChar32 take_character(std::string_view text, std::size_t& at) {
+  if (at < text.size() && static_cast<unsigned char>(text[at]) < 0x80) { return text[at++]; }
   const auto [code, size] = first_code_point(text.substr(at));
   at += size;
   return static_cast<UChar32>(code);
@@ -75,17 +76,23 @@ Term term_of(std::string_view letters) {
 
 /// Returns the part of a word that is compared. Numbers and codes count whole.
 std::string_view stem_of(std::string_view word) {
-  if (word.find_first_of(kDigits) != std::string_view::npos) { return word; }
+  if (std::ranges::any_of(word, moa::is_digit)) { return word; }
   std::size_t end = 0;
   for (int i = 0; i < kStemLetters && end < word.size(); ++i) { take_character(word, end); }
   // Short words would keep the most common ending of plurals.
   return word.substr(0, end > 3 && word[end - 1] == 's' ? end - 1 : end);
 }
 
-bool is_ideograph(UChar32 sign) { return u_hasBinaryProperty(sign, UCHAR_IDEOGRAPHIC) != 0; }
+bool is_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+}
+
+bool is_ideograph(UChar32 sign) {
+  return sign >= 0x3000 && u_hasBinaryProperty(sign, UCHAR_IDEOGRAPHIC) != 0;
+}
 
 bool is_hangul(UChar32 sign) {
-  return u_getIntPropertyValue(sign, UCHAR_HANGUL_SYLLABLE_TYPE) != 0;
+  return sign >= 0x1100 && u_getIntPropertyValue(sign, UCHAR_HANGUL_SYLLABLE_TYPE) != 0;
 }
 
 /// Korean joins particles and endings to a word, and nouns to each other. The first syllable and
@@ -122,6 +129,58 @@ void add_atoms(std::string_view text, Span word, std::vector<Span>& atoms) {
     atoms.back().end = static_cast<std::uint32_t>(at);
     is_open = !is_ideograph(sign);
   }
+}
+
+enum class Sign { Letter, Digit, Gap, Other };
+
+/// Only the letters of the alphabets up to Cyrillic count as such, and only ASCII's digits.
+Sign kind_of(UChar32 sign) {
+  constexpr UChar32 kAlphabetsEnd = 0x530;
+  if (sign < 0x80) {
+    const bool is_letter = (sign >= 'a' && sign <= 'z') || (sign >= 'A' && sign <= 'Z');
+    return is_letter ? Sign::Letter : sign >= '0' && sign <= '9' ? Sign::Digit : Sign::Gap;
+  }
+  const int role = u_getIntPropertyValue(sign, UCHAR_WORD_BREAK);
+  if (sign < kAlphabetsEnd && role == U_WB_ALETTER && u_isalpha(sign) != 0) { return Sign::Letter; }
+  const bool is_sign = (U_GET_GC_MASK(sign) & (U_GC_P_MASK | U_GC_SC_MASK | U_GC_SM_MASK)) != 0;
+  return is_sign && role == U_WB_OTHER ? Sign::Gap : Sign::Other;
+}
+
+/// Returns the atoms that ICU's words have, in a fifth of its time; or nothing if the text has a
+/// sign that needs its rules.
+std::optional<std::vector<Span>> simple_atoms_in(std::string_view text) {
+  std::vector<Span> atoms;
+  atoms.reserve(text.size() / 4);
+  std::size_t word = 0;  // the first atom of the open word
+  bool is_decimal = true;
+  const auto end_word = [&] {
+    if (std::exchange(is_decimal, true) && atoms.size() > word + 1) {
+      atoms[word].end = atoms.back().end;
+      atoms.resize(word + 1);
+    }
+    word = atoms.size();
+  };
+  Sign last = Sign::Gap;
+  for (std::size_t at = 0; at < text.size();) {
+    const auto begin = static_cast<std::uint32_t>(at);
+    const UChar32 sign = take_character(text, at);
+    const Sign kind = kind_of(sign);
+    if (kind == Sign::Other) { return std::nullopt; }
+    if (kind != Sign::Gap) {
+      if (last == Sign::Gap) { atoms.push_back({begin, begin}); }
+      atoms.back().end = static_cast<std::uint32_t>(at);
+      is_decimal = is_decimal && kind == Sign::Digit;
+    } else if (sign == '_' ||
+               ((sign == '.' || sign == ',' || sign == ';' || sign == '\'') &&
+                last == Sign::Digit && at < text.size() && moa::is_digit(text[at]))) {
+      is_decimal = is_decimal && sign == '.';
+    } else {
+      end_word();
+    }
+    last = kind;
+  }
+  end_word();
+  return atoms;
 }
 
 }  // namespace
@@ -165,6 +224,7 @@ std::vector<Span> words_in(std::string_view text) {
 }
 
 std::string comparable(std::string_view text) {
+  if (is_ascii(text)) { return lowered(text); }
   UErrorCode error = U_ZERO_ERROR;
   const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
   MURMUR_ASSERT(U_SUCCESS(error));
@@ -177,6 +237,7 @@ std::string comparable(std::string_view text) {
 }
 
 std::vector<Span> atoms_in(std::string_view text) {
+  if (auto simple = simple_atoms_in(text)) { return *std::move(simple); }
   std::vector<Span> atoms;
   for (const Span word : words_in(text)) { add_atoms(text, word, atoms); }
   return atoms;

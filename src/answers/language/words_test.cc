@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/rng.h"
+
 namespace murmur::document {
 namespace {
 
@@ -15,6 +17,19 @@ Texts texts_at(std::string_view text, const std::vector<Span>& spans) {
   return texts;
 }
 Texts sentences(std::string_view text) { return texts_at(text, sentences_in(text)); }
+
+TEST(Atoms, AreTheSameWithAndWithoutICU) {
+  const Texts signs{"a", "B", "ü", "Ж", "1", "7",  "0", ".", ".", ",",  ";",
+                    "'", ":", "_", "-", " ", "\n", "€", "$", "/", "\"", "–"};
+  Rng rng(1);
+  for (int round = 0; round < 20'000; ++round) {
+    std::string text;
+    for (int i = 0; i < 10; ++i) { text += signs[rng.below(signs.size())]; }
+    std::vector<Span> by_icu = atoms_in(text + " 字");
+    by_icu.pop_back();
+    ASSERT_EQ(texts_at(text, atoms_in(text)), texts_at(text, by_icu)) << text;
+  }
+}
 
 TEST(Sentences, EndAtTheStopsOfAnyScript) {
   EXPECT_EQ(sentences("Es regnet. Wirklich?  Ja!"), (Texts{"Es regnet.", "Wirklich?", "Ja!"}));

@@ -67,7 +67,22 @@ class Introducing final : public Machine {
   ModelProbes greetings_;
 };
 
+class Refusing final : public Machine {
+ public:
+  void step(const RunView& /*run*/, const Event& /*event*/, Orders& orders) override {
+    orders.end(Failure{FailureKind::ContextExceeded, say("tables_too_long", document::kTokensMax)});
+  }
+};
+
 }  // namespace
+
+std::unique_ptr<Machine> refusal_to_read(const Inquiry& inquiry) {
+  const auto is_too_long = [](const auto& it) {
+    return it.document->tokens > document::kTokensMax;
+  };
+  return std::ranges::any_of(inquiry.collection().files(), is_too_long) ? make_machine<Refusing>()
+                                                                        : nullptr;
+}
 
 std::unique_ptr<Machine> way_without_table(const InquiryPtr& inquiry, bool fits) {
   const Request request = request_to_readers(*inquiry);

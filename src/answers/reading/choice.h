@@ -25,6 +25,10 @@ namespace murmur::moa {
 /// `inquiry` is null at a run's start.
 [[nodiscard]] std::unique_ptr<Machine> converse(InquiryPtr inquiry, bool is_whole);
 
+/// Returns a machine that refuses, if tables make the text too long to be read word by word; or
+/// null.
+[[nodiscard]] std::unique_ptr<Machine> refusal_to_read(const Inquiry& inquiry);
+
 /// Has the members read everything. They write notes for a Fact or a Summary, or items for a List.
 [[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request);
 /// Does the same with these readers, who get `job` in place of the client's question.

@@ -36,6 +36,8 @@ constexpr std::string_view kPlainAsk =
 constexpr std::size_t kCalculationBytes = 300;
 constexpr std::size_t kRowsShown = 30;
 constexpr std::size_t kRowsCited = 1;
+/// A table of this size takes a few milliseconds.
+constexpr std::size_t kQuickTableBytes = 32U << 10U;
 
 /// Returns the cues of a question in a chat.
 table::Cues cues_of_turn(const std::string& question) {
@@ -148,12 +150,38 @@ bool leads_to(const table::Verdict& second, const table::Verdict& first) {
          std::ranges::max(lines, {}, rank)[0].plain == first.outcome.lines[0][0].plain;
 }
 
+/// The things that slow steps work on. A step holds them, and so may outlast its run.
+struct Desk {
+  std::vector<document::Named> files;
+  std::vector<table::Place> places;
+  table::Sheet sheet;
+  std::optional<table::Question> question;
+  table::Verdict verdict;              ///< of the last review
+  std::optional<table::Verdict> best;  ///< the last one with a number, or else the first
+  std::vector<std::string> attempts;
+
+  /// Takes the attempt with the fewest flaws, once code has mended what the model has not.
+  void mend_attempts() {
+    const auto flaws = [](const table::Verdict& it) {
+      return std::tuple(!it.fault.empty(), !it.advice.empty(), it.doubts.size());
+    };
+    table::Question last = *question;
+    last.is_last_try = true;
+    for (const std::string& attempt : attempts | std::views::reverse) {
+      table::Verdict mended = review(last, attempt);
+      if (is_sound(mended) && flaws(mended) < flaws(*best)) { best = std::move(mended); }
+    }
+  }
+};
+
 class Computing final : public Machine {
  public:
   explicit Computing(InquiryPtr inquiry) : inquiry_(std::move(inquiry)) {}
 
-  void step(const RunView& run, const Event& /*event*/, Orders& orders) override {
-    while ((this->*stage_)(run, orders)) {}
+  void step(const RunView& run, const Event& event, Orders& orders) override {
+    is_working_ = is_working_ && event.kind != Event::Kind::Done;
+    while (!is_working_ && (this->*stage_)(run, orders)) {}
+    if (is_working_) { orders.wake_at(run.now + 1min); }  // no task may be open
   }
 
  private:
@@ -163,6 +191,23 @@ class Computing final : public Machine {
   bool go_on(Stage next) {
     stage_ = next;
     return true;
+  }
+
+  /// Goes on after work whose time grows with the table.
+  bool go_on_after(std::function<void(Desk&)> work, Stage next, Orders& orders) {
+    is_working_ = table_bytes() > kQuickTableBytes;
+    if (is_working_) {
+      orders.work([desk = desk_, work = std::move(work)] { work(*desk); });
+    } else {
+      work(*desk_);
+    }
+    return go_on(next);
+  }
+
+  bool go_on_after_review(std::string query, Stage next, Orders& orders) {
+    return go_on_after(
+        [query = std::move(query)](Desk& it) { it.verdict = review(*it.question, query); }, next,
+        orders);
   }
 
   bool leave(Orders& orders) {
@@ -199,43 +244,52 @@ class Computing final : public Machine {
     return needs_rows ? go_on(&Computing::loading) : leave(orders);
   }
 
-  /// Returns whether a model would see only some of the rows.
-  [[nodiscard]] bool is_too_long() const {
+  [[nodiscard]] std::size_t table_bytes() const {
     std::size_t bytes = 0;
     for (const table::Place& it : places_) { bytes += it.table->rows.end - it.table->rows.begin; }
-    return !inquiry_->fits() &&
-           (!has_prose_ || prompt::tokens_in(bytes) > kTuning.reading.wave_tokens);
+    return bytes;
   }
 
-  /// Returns whether the sheet is complete.
-  bool load_some() {
-    const std::span<const document::Named> files = inquiry_->collection().files();
-    document::ParsedTable& parsed = *files[places_[0].file].document->parsed;
+  /// Returns whether a model would see only some of the rows.
+  [[nodiscard]] bool is_too_long() const {
+    return !inquiry_->fits() &&
+           (!has_prose_ || prompt::tokens_in(table_bytes()) > kTuning.reading.wave_tokens);
+  }
+
+  [[nodiscard]] const document::Document& first_file() const {
+    return *desk_->files[places_[0].file].document;
+  }
+
+  [[nodiscard]] std::string key_of_places() const {
     std::string key;
     for (const table::Place& it : places_) {
       key += std::to_string(it.file) + " " + std::to_string(it.table->rows.begin) + it.name + "\n";
     }
-    if (parsed.key == key) {
-      sheet_ = *parsed.sheet;
-      return true;
-    }
-    if (!reader_) { reader_.emplace(files, places_); }
-    if (!reader_->step()) { return false; }
-    sheet_ = std::move(reader_->sheet());
-    reader_.reset();
-    // The cells of one file must not outlive it in another.
-    if (places_.front().file == places_.back().file) {
-      parsed.key = key;
-      parsed.sheet = std::make_shared<const table::Sheet>(sheet_);
-    }
-    return true;
+    return key;
   }
 
-  bool loading(const RunView& run, Orders& orders) {
-    if (!load_some()) {
-      orders.wake_at(run.now + 2ms);  // the node does other work
-      return false;
+  bool loading(const RunView& /*run*/, Orders& orders) {
+    const std::span<const document::Named> files = inquiry_->collection().files();
+    desk_->files.assign(files.begin(), files.end());
+    if (first_file().parsed->key != key_of_places()) {
+      return go_on_after([](Desk& it) { it.sheet = table::read_sheet(it.files, it.places); },
+                         &Computing::keeping, orders);
     }
+    return go_on_after([kept = first_file().parsed->sheet](Desk& it) { it.sheet = *kept; },
+                       &Computing::labelling, orders);
+  }
+
+  bool keeping(const RunView& /*run*/, Orders& /*orders*/) {
+    // The cells of one file must not outlive it in another.
+    if (places_.front().file == places_.back().file &&
+        sheet_.bytes() <= document::parsed_bytes_max(first_file().source)) {
+      first_file().parsed->key = key_of_places();
+      first_file().parsed->sheet = std::make_shared<const table::Sheet>(sheet_);
+    }
+    return go_on(&Computing::labelling);
+  }
+
+  bool labelling(const RunView& /*run*/, Orders& orders) {
     if (sheet_.rows.empty()) { return leave(orders); }
     meanings_.emplace(sheet_);
     prices_.emplace(sheet_);
@@ -255,7 +309,7 @@ class Computing final : public Machine {
   /// Returns the labels, which a file keeps for its next questions.
   std::string& labels(const auto& asked) {
     constexpr std::size_t kKeptMax = 16;
-    auto& kept = inquiry_->collection().files()[places_[0].file].document->parsed->labels;
+    auto& kept = first_file().parsed->labels;
     TraceHash hash;
     hash.add(asked.grammar() + inquiry_->leader().model_name);
     if (kept.size() >= kKeptMax && !kept.contains(hash.value())) { kept.clear(); }
@@ -269,18 +323,16 @@ class Computing final : public Machine {
   }
 
   bool ask_for_prices(Orders& orders) {
-    meanings_->apply(labels(*meanings_), sheet_);
-    return go_on(label(*prices_, orders) ? &Computing::labelling_prices : &Computing::querying);
+    return go_on(label(*prices_, orders) ? &Computing::labelling_prices : &Computing::preparing);
   }
 
   bool labelling_prices(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
     if (writing_.has_reply()) { labels(*prices_) = prices_->labels_in(writing_.reply().text); }
-    return go_on(&Computing::querying);
+    return go_on(&Computing::preparing);
   }
 
-  bool querying(const RunView& run, Orders& orders) {
-    prices_->apply(labels(*prices_), sheet_);
+  bool preparing(const RunView& run, Orders& orders) {
     table::Cues cues = cues_of_turn(inquiry_->question());
     cues.calculates = inquiry_->wish().may_calculate;
     std::vector<table::Turn> chat = turns_before(*inquiry_, cues);
@@ -291,7 +343,17 @@ class Computing final : public Machine {
       const std::string_view line = table::calculation_in(all[all.size() - 2].content);
       if (!line.empty()) { chat[0].answer = utf8_prefix(line, kCalculationBytes); }
     }
-    question_.emplace(inquiry_->question(), chat, sheet_, cues);
+    auto prepare = [meanings = *meanings_, of_values = labels(*meanings_), prices = *prices_,
+                    of_prices = labels(*prices_), asked = inquiry_->question(), chat,
+                    cues](Desk& it) {
+      meanings.apply(of_values, it.sheet);
+      prices.apply(of_prices, it.sheet);
+      it.question.emplace(asked, chat, it.sheet, cues);
+    };
+    return go_on_after(std::move(prepare), &Computing::querying, orders);
+  }
+
+  bool querying(const RunView& run, Orders& orders) {
     Transcript(*inquiry_, run.cluster.memory()).remember(run.cluster.memory());
     ask(orders);
     if (auto idle =
@@ -325,11 +387,17 @@ class Computing final : public Machine {
 
   bool checking(const RunView& run, Orders& orders) {
     if (writing_.waits(*inquiry_, run, orders)) { return false; }
+    patience_ = std::max(patience_, end_of_patience(writing_.reply(), run));
+    if (writing_.has_reply()) {
+      return go_on_after_review(writing_.reply().text, &Computing::judging, orders);
+    }
+    desk_->verdict = {say("nobody_could_read", writing_.reply().detail)};
+    return go_on(&Computing::judging);
+  }
+
+  bool judging(const RunView& run, Orders& orders) {
     const TaskState& reply = writing_.reply();
-    patience_ = std::max(patience_, end_of_patience(reply, run));
-    const table::Verdict verdict = writing_.has_reply()
-                                       ? review(*question_, reply.text)
-                                       : table::Verdict{say("nobody_could_read", reply.detail)};
+    const table::Verdict& verdict = desk_->verdict;
     said_none_ = trimmed(reply.text).ends_with("NONE");
     // Without the chat, the model has nothing to copy.
     if (!question_->earlier.empty() && !run.obstacle() && repeats(verdict, run)) {
@@ -337,14 +405,19 @@ class Computing final : public Machine {
       return ask(orders);
     }
     if (verdict.fault.empty() || !best_) { best_ = verdict; }
-    if (writing_.has_reply()) { attempts_.push_back(reply.text); }
+    if (writing_.has_reply()) { desk_->attempts.push_back(reply.text); }
     if (!run.obstacle() && !verdict.advice.empty() && !std::exchange(was_advised_, true)) {
       return ask(orders, verdict);
     }
-    if (!is_flawless(*best_)) { mend_attempts(); }
+    return is_flawless(*best_)
+               ? go_on(&Computing::seeking_opinion)
+               : go_on_after(&Desk::mend_attempts, &Computing::seeking_opinion, orders);
+  }
+
+  bool seeking_opinion(const RunView& run, Orders& orders) {
     if (best_->is_declined) { return give_up(*best_, run, orders); }
     // A second query could not find the next row.
-    const bool has_rowid = reply.text.find("rowid") != std::string::npos && verdict.fault.empty();
+    const bool has_rowid = writing_.reply().text.contains("rowid") && desk_->verdict.fault.empty();
     if (has_rowid && opinion_) {
       orders.cancel(std::exchange(opinion_, nullptr), CancelReason::Needless);
     }
@@ -360,28 +433,22 @@ class Computing final : public Machine {
     return go_on(&Computing::comparing);
   }
 
-  /// Takes the attempt with the fewest flaws, once code has mended what the model has not.
-  void mend_attempts() {
-    const auto flaws = [](const table::Verdict& it) {
-      return std::tuple(!it.fault.empty(), !it.advice.empty(), it.doubts.size());
-    };
-    table::Question last = *question_;
-    last.is_last_try = true;
-    for (const std::string& attempt : attempts_ | std::views::reverse) {
-      table::Verdict mended = review(last, attempt);
-      if (is_sound(mended) && flaws(mended) < flaws(*best_)) { best_ = std::move(mended); }
-    }
-  }
-
   bool comparing(const RunView& run, Orders& orders) {
     if (opinion_ && opinion_->is_open() && run.now < patience_) {
       orders.wake_at(patience_);
       return false;
     }
-    if (opinion_ && opinion_->outcome == ProposalOutcome::Done) {
-      table::Verdict second = review(*question_, opinion_->text);
-      if (!repeats(second, run)) { compare(std::move(second)); }
-    }
+    return opinion_ && opinion_->outcome == ProposalOutcome::Done
+               ? go_on_after_review(opinion_->text, &Computing::weighing, orders)
+               : go_on(&Computing::deciding);
+  }
+
+  bool weighing(const RunView& run, Orders& /*orders*/) {
+    if (!repeats(desk_->verdict, run)) { compare(std::move(desk_->verdict)); }
+    return go_on(&Computing::deciding);
+  }
+
+  bool deciding(const RunView& run, Orders& orders) {
     if (opinion_) { orders.cancel(opinion_, CancelReason::Needless); }
     if (!best_->fault.empty()) { return give_up(*best_, run, orders); }
     if (!best_->rival.empty() && !second_reading_) {
@@ -620,16 +687,17 @@ class Computing final : public Machine {
 
   InquiryPtr inquiry_;
   Stage stage_ = &Computing::choosing;
-  std::vector<table::Place> places_;
+  std::shared_ptr<Desk> desk_ = std::make_shared<Desk>();
+  bool is_working_ = false;  // then the desk is not to be touched
+  std::vector<table::Place>& places_ = desk_->places;
+  table::Sheet& sheet_ = desk_->sheet;
+  std::optional<table::Question>& question_ = desk_->question;
+  std::optional<table::Verdict>& best_ = desk_->best;
   std::size_t other_tables_ = 0;
   bool has_prose_ = false;
-  std::optional<table::SheetReader> reader_;
-  table::Sheet sheet_;
-  std::optional<table::Question> question_;
   Consultation writing_;
   std::optional<table::Meanings> meanings_;
   std::optional<table::Prices> prices_;
-  std::vector<std::string> attempts_;
   const std::string& language_ = inquiry_->report.language;
   TaskPtr opinion_;                                                       // the second query
   Instant patience_;                                                      // with that
@@ -639,7 +707,6 @@ class Computing final : public Machine {
   bool is_undecided_ = false;  // between the two queries
   bool was_advised_ = false;
   bool said_none_ = false;
-  std::optional<table::Verdict> best_;  // the last one with a number, or else the first
 };
 
 }  // namespace

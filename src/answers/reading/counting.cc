@@ -108,6 +108,7 @@ class Counting final : public Machine {
 }  // namespace
 
 std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request) {
+  if (auto refusal = refusal_to_read(*inquiry)) { return refusal; }
   return std::make_unique<Counting>(std::move(inquiry), request);
 }
 

@@ -12,23 +12,12 @@
 #include "base/say.h"
 
 namespace murmur::moa {
-namespace {
-
-/// Returns a model's odds of being right, over all kinds of question.
-double odds_of_model(const Member& member) {
-  double accuracy = 0;
-  for (const Wanted kind : kKinds) { accuracy += member.skills[kind].expected() / kKinds.size(); }
-  return accuracy / (1 - accuracy);
-}
-
-}  // namespace
-
 std::vector<Member> readers_for(Inquiry& inquiry, const RunView& run, bool is_final) {
   // By size alone, these are models of about a quarter and an eighth of the leader's.
-  const double least = (is_final ? 0.4 : 0.26) * odds_of_model(inquiry.leader());
+  const double least = (is_final ? 0.4 : 0.26) * inquiry.leader().odds();
   std::vector<Member> readers;
   for (Member& member : run.cluster.members()) {
-    if (member.model == inquiry.leader().model || odds_of_model(member) >= least) {
+    if (member.model == inquiry.leader().model || member.odds() >= least) {
       readers.push_back(std::move(member));
     } else {
       inquiry.note(say("reader_too_weak", member.name, inquiry.leader().name));

@@ -297,6 +297,7 @@ class Rewriting final : public Machine {
 }  // namespace
 
 std::unique_ptr<Machine> rewrite(InquiryPtr inquiry, bool translates) {
+  if (auto refusal = refusal_to_read(*inquiry)) { return refusal; }
   return std::make_unique<Rewriting>(std::move(inquiry), translates);
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -117,6 +118,7 @@ struct Event {
     Ended,   ///< a task has ended; once for each task that the strategy did not cancel
     Woken,   ///< the time of Orders::wake_at() has come, or the deadline
     Ranked,  ///< a Ranking has ended
+    Done,    ///< the work of Orders::work() has ended
   };
   Kind kind = Kind::Begun;
   TaskPtr task = nullptr;  ///< for Worked and Ended
@@ -173,6 +175,10 @@ class Orders {
   /// Starts a ranking, and gives up an earlier one. Requires OwnModel::reranker. The strategy must
   /// limit its wait with wake_at().
   RankingPtr rank(std::string query, std::vector<std::string> texts);
+  /// Has slow work done beside the node's other requests. It must own all that it touches, since
+  /// the run may end meanwhile. The strategy must leave that alone, and order no more work, until
+  /// Event::Kind::Done.
+  void work(std::function<void()> work) { work_ = std::move(work); }
   /// Tells a client that watches that so many further parts will be read, in about this time.
   void expect(std::uint32_t parts, std::optional<Duration> time) { expected_ = {parts, time}; }
   /// Sends the client the next piece of an answer that no single task writes.
@@ -200,6 +206,7 @@ class Orders {
   std::optional<Ending> ending_;
   std::string shown_;
   std::shared_ptr<Ranking> ranking_;
+  std::function<void()> work_;
   std::optional<std::pair<std::uint32_t, std::optional<Duration>>> expected_;
 };
 

@@ -189,6 +189,10 @@ class TestRun {
                      [&](StopAttempt& stop) { std::erase(running, stop.attempt); },
                      [&](AnswerPiece& piece) { seen += piece.delta.text; },
                      [&](StartRanking& start) { ranking = start.ranking; },
+                     [&](StartWork& start) {
+                       start.work();
+                       run.worked();
+                     },
                      [&](ReadingProgress& news) { progress.push_back(std::move(news)); },
                      [&](Ending& last) { ending = std::move(last); },
                      [](auto&) {},

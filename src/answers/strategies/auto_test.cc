@@ -88,7 +88,7 @@ TEST_F(AutoAmongMembers, AChatStaysWithTheMemberThatHasReadItButNotWithAWorseMod
 }
 
 TEST_F(AutoAmongMembers, IfTheStrongestIsGoneTheNextOneContinuesItsText) {
-  ask(kEssay, {0.3, 0.7, 0.5});
+  ask(kEssay, {0.3, 0.7, 0.65});
   ASSERT_EQ(open(), "node-2");
   say(0, "Water erodes ");
   finish(0, ProposalOutcome::PeerFailed);
@@ -103,8 +103,29 @@ TEST_F(AutoAmongMembers, IfTheStrongestIsGoneTheNextOneContinuesItsText) {
   EXPECT_EQ(run_->seen, "Water erodes the outer bank.");
 }
 
+TEST_F(AutoAmongMembers, AMuchWeakerModelDoesNotFinishAText) {
+  ask(kEssay, {0.3, 0.7, 0.5});
+  ASSERT_EQ(open(), "node-2");
+  say(0, "Water erodes ");
+  finish(0, ProposalOutcome::PeerFailed);
+  EXPECT_EQ(open(at(1s)), "engine_failed");
+  EXPECT_TRUE(run_->failure().message.text().contains("much weaker"));
+  EXPECT_EQ(run_->seen, "Water erodes ");
+}
+
+TEST_F(AutoAmongMembers, AMuchWeakerModelBeginsAnewIfTheClientHasSeenNothing) {
+  ask(kEssay, {0.3, 0.7, 0.5}, {.streams = false});
+  ASSERT_EQ(open(), "node-2");
+  say(0, "Water erodes ");
+  finish(0, ProposalOutcome::PeerFailed);
+  ASSERT_EQ(open(at(1s)), "node-3");
+  say(0, "Rivers bend.");
+  finish(0);
+  EXPECT_EQ(open(at(1s)), "strongest: Rivers bend.");
+}
+
 TEST_F(AutoAmongMembers, TheAskedNodeContinuesTheTextToo) {
-  ask(kEssay, {0.3, 0.7});
+  ask(kEssay, {0.62, 0.7});
   ASSERT_EQ(open(), "node-2");
   say(0, "Water ");
   finish(0, ProposalOutcome::PeerFailed);

@@ -151,6 +151,7 @@ std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request) {
 
 std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request, std::string job,
                                   std::vector<Member> readers) {
+  if (auto refusal = refusal_to_read(*inquiry)) { return refusal; }
   return std::make_unique<ReadingAll>(std::move(inquiry), request, std::move(job),
                                       std::move(readers));
 }

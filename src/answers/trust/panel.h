@@ -42,6 +42,12 @@ struct Member {
   bool lacks_tools = false;      ///< it is known that its model cannot call any
 
   [[nodiscard]] Source source() const { return {own ? "" : name, model, parameters}; }
+  /// Returns its model's odds of being right, over all kinds of question.
+  [[nodiscard]] double odds() const {
+    double accuracy = 0;
+    for (const Wanted kind : kKinds) { accuracy += skills[kind].expected() / kKinds.size(); }
+    return accuracy / (1 - accuracy);
+  }
   /// Sets its skills in a script, and its claim, to what this node (`self`) has learned.
   void rate(const Reliability& reliability, const Source& self, document::Script script);
 };

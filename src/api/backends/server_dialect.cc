@@ -352,9 +352,6 @@ constexpr std::array kDialectRules{
                  "frequency_penalty presence_penalty repeat_penalty repeat_last_n top_k min_p "
                  "typical_p seed logprobs response_format reasoning_effort",
                  "tools", "suffix raw"},
-    DialectRules{ServerKind::OlderOllama, "Ollama before 0.13", kOllamaRewrites,
-                 "frequency_penalty presence_penalty seed",
-                 "response_format tools reasoning_effort", "suffix"},
     DialectRules{ServerKind::Vllm, "vLLM", kVllmRewrites,
                  "frequency_penalty presence_penalty repetition_penalty top_k min_p min_tokens "
                  "ignore_eos logit_bias seed n echo logprobs response_format structured_outputs "

@@ -19,7 +19,6 @@ namespace murmur::openai {
 enum class ServerKind {
   Llama,
   Ollama,       ///< asked in its own API (ollama_backend.h)
-  OlderOllama,  ///< asked in its OpenAI API
   Vllm,
   LmStudio,
   Mii,

@@ -109,7 +109,6 @@ TEST(ServerDialect, AFieldThatTheServerWouldIgnoreIsRefusedByName) {
            {Ollama, R"("n":2)", "n"},
            {Ollama, R"("chat_template_kwargs":{"enable_thinking":true,"a":1})",
             "chat_template_kwargs"},
-           {OlderOllama, R"("top_k":1)", "top_k"},
            {Vllm, R"("repeat_penalty":1.5,"repeat_last_n":8)", "repeat_last_n"},
            {LmStudio, R"("mirostat":2)", "mirostat"},
            {Mii, R"("seed":1)", "seed"},

@@ -184,6 +184,8 @@ inline constexpr auto kAnswerWordings = std::to_array<Wording>({
                          "an hour, and only until it stops"},
 
     // The engine
+    {"no_equal_writer", "the answer breaks off, because {node} has failed and the other devices' "
+                        "models are much weaker; ask again"},
     {"engine_not_running", "the engine is not running"},
     {"engine_down", "the engine is not running: {cause}"},
     {"engine_restarts", "{cause}; it is being restarted"},

@@ -39,6 +39,9 @@ inline constexpr auto kClusterWordings = std::to_array<Wording>({
      "what does"},
     {"arrange_stopped",
      "its owner has stopped the download"},
+    {"model_failed_trial", "{model} does not work here, and is not used: asked “{question}”, it "
+                           "wrote “{answer}”"},
+    {"trial_next", "murmur arrange now recommends {model}"},
     {"arrange_removed", "its owner has removed the file"},
     {"arrange_unlisted", "this device's catalogue does not have that model"},
     {"arrange_held", "it downloads nothing until the owner of {node} has typed the command"},

@@ -147,6 +147,8 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"file_must_wait", "has to wait, because this node is reading too many other files; try again "
                        "in a minute"},
     {"file_not_now", "cannot be read now ({cause}); try again in a minute"},
+    {"tables_too_long", "a table of more than {tokens} tokens cannot be read word by word; ask for "
+                        "a calculation, or for certain rows"},
     {"files_too_long", "with {file} the files have about {tokens} tokens, but one request can "
                        "have {tokens_max}; ask about fewer files"},
     {"too_many_files", "too many files wait to be read; try again"},

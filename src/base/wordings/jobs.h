@@ -128,6 +128,8 @@ inline constexpr auto kJobWordings = std::to_array<Wording>({
     {"store_in_use", "another node uses {folder}; stop it, or choose another folder with --data"},
     {"store_no_folder", "there is no folder for files and batches, because HOME is not set; name "
                         "one with --data"},
+    {"stored_text_damaged", "a stored text was changed on the disk; delete its batch, response or "
+                            "library, and send it again"},
     {"stored_file_damaged", "the content of the file {id} is missing or was changed on the disk; "
                             "delete it and upload it again"},
     {"task_too_many_records", "the file has more than {count} records; divide it into several"},

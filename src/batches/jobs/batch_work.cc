@@ -41,7 +41,7 @@ bool erase_lines(Database& database, std::int64_t key) {
 
 bool insert_result(Database& database, std::int64_t key, std::int64_t position,
                    const LineResult& result) {
-  return database.run("INSERT OR IGNORE INTO results VALUES (?, ?, ?, ?, ?, ?, ?, ?)", key,
+  return database.run("INSERT OR IGNORE INTO results VALUES (?, ?, ?, ?, ?, ?, ?, ?, crc(?8))", key,
                       position, result.is_success, result.member, result.model, result.input_tokens,
                       result.output_tokens, result.text) > 0;
 }
@@ -92,7 +92,7 @@ void add_lines(Database& database, const std::string& id, const std::vector<Line
   const std::int64_t key = open_key(database, id);
   if (key == 0) { return; }
   for (const LineRecord& line : lines) {
-    database.run("INSERT OR IGNORE INTO lines VALUES (?, ?, ?, ?, ?)", key, line.position,
+    database.run("INSERT OR IGNORE INTO lines VALUES (?, ?, ?, ?, ?, crc(?5))", key, line.position,
                  line.number, line.custom_id, line.input);
     if (line.result) { insert_result(database, key, line.position, *line.result); }
   }
@@ -128,7 +128,8 @@ std::vector<LineRecord> read_open_lines(Database& database, const std::string& i
                                         std::int64_t from, std::size_t count_max,
                                         std::size_t bytes_max) {
   Rows row = database.query(
-      "SELECT position, number, custom_id, input FROM lines WHERE batch = ?1 AND position >= ?2 "
+      "SELECT position, number, custom_id, checked(input, crc) FROM lines WHERE batch = ?1 AND "
+      "position >= ?2 "
       "AND NOT EXISTS (SELECT 1 FROM results WHERE batch = ?1 AND position = lines.position) "
       "ORDER BY position",
       open_key(database, id), from);

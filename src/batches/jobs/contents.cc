@@ -4,10 +4,13 @@
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 #include <vector>
 
+#include "base/big_endian.h"
 #include "base/say.h"
 #include "batches/jobs/stored_files.h"
+#include "cluster/gossip/datagram.h"
 #include "platform/file.h"
 
 namespace murmur::jobs {
@@ -38,6 +41,27 @@ void expect_size(Database& database, const std::string& id, std::int64_t bytes) 
   if (content_size(database, id) != bytes) {
     database.fail({Fault::Kind::Damaged, say("stored_file_damaged", id)});
   }
+}
+
+constexpr std::size_t kBlockBytes = 64U << 10U;
+constexpr std::size_t kCrcBytes = 4;
+
+std::string read_blocks(Database& database, const std::string& id, std::size_t first,
+                        std::size_t count) {
+  std::string bytes(count * kBlockBytes, '\0');
+  const File file = File::open(content_path(database, id), File::kRead);
+  const std::int64_t got = file ? file.read_at(first * kBlockBytes, bytes) : -1;
+  expect_success(database, got >= 0);
+  bytes.resize(got < 0 ? 0 : static_cast<std::size_t>(got));
+  return bytes;
+}
+
+std::string crcs_of(std::string_view blocks) {
+  std::string crcs;
+  for (std::size_t at = 0; at < blocks.size(); at += kBlockBytes) {
+    append_big_endian(gossip::crc32(blocks.substr(at, kBlockBytes)), kCrcBytes, crcs);
+  }
+  return crcs;
 }
 
 }  // namespace
@@ -74,6 +98,11 @@ void sync_content(Database& database, const std::string& id, std::int64_t bytes)
   const File file = File::open(content_path(database, id), File::kWrite);
   expect_success(database,
                  file && file.sync() && platform::sync_folder(contents_folder(database.folder())));
+  std::string crcs;
+  for (std::size_t block = 0; std::cmp_less(block * kBlockBytes, bytes); ++block) {
+    crcs += crcs_of(read_blocks(database, id, block, 1));
+  }
+  database.run("INSERT OR REPLACE INTO content_crcs VALUES (?, CAST(? AS BLOB))", id, crcs);
 }
 
 std::string read_content(Database& database, const std::string& id, std::int64_t offset,
@@ -82,16 +111,25 @@ std::string read_content(Database& database, const std::string& id, std::int64_t
   if (!size || offset >= *size) { return ""; }
   expect_size(database, id, *size);
   if (database.fault()) { return ""; }
-  std::string bytes(std::min(bytes_max, static_cast<std::size_t>(*size - offset)), '\0');
-  const File file = File::open(content_path(database, id), File::kRead);
-  const std::int64_t count = file ? file.read_at(static_cast<std::uint64_t>(offset), bytes) : -1;
-  expect_success(database, count >= 0);
-  bytes.resize(count < 0 ? 0 : static_cast<std::size_t>(count));
+  const auto begin = static_cast<std::size_t>(offset);
+  const std::size_t count = std::min(bytes_max, static_cast<std::size_t>(*size - offset));
+  const std::size_t first = begin / kBlockBytes;
+  const std::size_t blocks = ((begin + count + kBlockBytes - 1) / kBlockBytes) - first;
+  std::string bytes = read_blocks(database, id, first, blocks);
+  Rows crcs = database.query("SELECT substr(crcs, ?, ?) FROM content_crcs WHERE id = ?",
+                             1 + (first * kCrcBytes), blocks * kCrcBytes, id);
+  if (crcs.next() && crcs.text(0) != crcs_of(bytes)) {
+    database.fail({Fault::Kind::Damaged, say("stored_file_damaged", id)});
+  }
+  bytes.erase(0, begin % kBlockBytes);
+  bytes.resize(database.fault() ? 0 : std::min(count, bytes.size()));
   return bytes;
 }
 
 void release_content(Database& database, const std::string& id) {
-  if (!needed_size(database, id)) { database.remove_after_commit(id); }
+  if (needed_size(database, id)) { return; }
+  database.run("DELETE FROM content_crcs WHERE id = ?", id);
+  database.remove_after_commit(id);
 }
 
 void discard_content(Database& database, const std::string& id) { release_content(database, id); }

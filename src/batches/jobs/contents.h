@@ -18,7 +18,8 @@ void write_content(Database& database, const std::string& id, std::int64_t offse
                    std::string_view bytes);
 /// Returns -1 if there is no such content.
 [[nodiscard]] std::int64_t content_size(const Database& database, const std::string& id);
-/// Makes a content safe from a power cut. Fails the work unless it has `bytes`.
+/// Makes a content safe from a power cut, and notes its checksums. Fails the work unless it has
+/// `bytes`.
 void sync_content(Database& database, const std::string& id, std::int64_t bytes);
 
 /// Has the content removed after the commit, unless a file or a batch still needs it.

@@ -5,10 +5,13 @@
 #include <array>
 #include <cstddef>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <system_error>
 
 #include "base/encoding.h"
+#include "base/say.h"
+#include "cluster/gossip/datagram.h"
 #include "platform/process.h"
 
 namespace murmur::jobs {
@@ -69,6 +72,15 @@ bool Rows::is_null(int column) const {
   return sqlite3_column_type(statement_.get(), column) == SQLITE_NULL;
 }
 
+namespace {
+
+std::int64_t crc_of(sqlite3_value* value) {
+  const auto* const bytes = static_cast<const char*>(sqlite3_value_blob(value));
+  return gossip::crc32({bytes, static_cast<std::size_t>(sqlite3_value_bytes(value))});
+}
+
+}  // namespace
+
 Database::Database(std::string folder, Mode mode) : folder_(std::move(folder)), mode_(mode) {
   std::string name = mode == Mode::Memory ? ":memory:" : folder_ + "/" + std::string(kDatabaseName);
   int flags = SQLITE_OPEN_READWRITE;
@@ -87,6 +99,22 @@ Database::Database(std::string folder, Mode mode) : folder_(std::move(folder)), 
   run("PRAGMA temp_store = MEMORY");  // no text leaves the folder
   run("PRAGMA secure_delete = ON");
   run("PRAGMA cell_size_check = ON");
+  const auto crc = [](sqlite3_context* call, int /*count*/, sqlite3_value** values) {
+    sqlite3_result_int64(call, crc_of(*values));
+  };
+  const auto checked = [](sqlite3_context* call, int /*count*/, sqlite3_value** first) {
+    const std::span values(first, 2);
+    if (sqlite3_value_type(values[1]) == SQLITE_NULL ||
+        sqlite3_value_int64(values[1]) == crc_of(values[0])) {
+      return sqlite3_result_value(call, values[0]);
+    }
+    static_cast<Database*>(sqlite3_user_data(call))
+        ->fail({Fault::Kind::Damaged, say("stored_text_damaged")});
+    sqlite3_result_error_code(call, SQLITE_ABORT);
+  };
+  check(sqlite3_create_function(connection_, "crc", 1, SQLITE_UTF8, this, crc, nullptr, nullptr));
+  check(sqlite3_create_function(connection_, "checked", 2, SQLITE_UTF8, this, checked, nullptr,
+                                nullptr));
 }
 
 Database::~Database() { sqlite3_close(connection_); }
@@ -238,8 +266,21 @@ CREATE TABLE library_origin (
   UNIQUE (owner, name));
 )sql";
 
+/// `crcs` has four bytes for each block of a content (contents.cc).
+constexpr const char* kFormat4 = R"sql(
+CREATE TABLE content_crcs (id TEXT PRIMARY KEY, crcs BLOB NOT NULL);
+ALTER TABLE lines ADD crc INTEGER;
+ALTER TABLE results ADD crc INTEGER;
+ALTER TABLE responses ADD crc INTEGER;
+ALTER TABLE response_requests ADD crc INTEGER;
+ALTER TABLE response_files ADD crc INTEGER;
+ALTER TABLE response_events ADD crc INTEGER;
+ALTER TABLE idempotency_keys ADD crc INTEGER;
+ALTER TABLE library ADD crc INTEGER;
+)sql";
+
 /// Entry N turns format N into format N + 1. A released entry never changes: append a new one.
-constexpr std::array kMigrations{kFormat1, kFormat2, kFormat3};
+constexpr std::array kMigrations{kFormat1, kFormat2, kFormat3, kFormat4};
 
 }  // namespace
 

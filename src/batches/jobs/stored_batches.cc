@@ -198,7 +198,8 @@ bool delete_batch(Database& database, const std::string& owner, const std::strin
 std::vector<LineRecord> read_lines(Database& database, const std::string& id, std::int64_t from,
                                    std::size_t bytes_max) {
   Rows row = database.query(
-      "SELECT position, number, custom_id, input, is_success, text, member, model, input_tokens, "
+      "SELECT position, number, custom_id, checked(input, lines.crc), is_success, checked(text, "
+      "results.crc), member, model, input_tokens, "
       "output_tokens FROM lines LEFT JOIN results USING (batch, position) "
       "WHERE batch = (SELECT key FROM batches WHERE id = ? AND total > 0) AND position >= ? "
       "ORDER BY position",

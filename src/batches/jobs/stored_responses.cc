@@ -9,7 +9,8 @@ namespace murmur::jobs {
 namespace {
 
 std::string select_responses(std::string_view condition) {
-  return "SELECT key, id, owner, object, keep_seconds, request_bytes, expires_at IS NOT NULL "
+  return "SELECT key, id, owner, checked(object, crc), keep_seconds, request_bytes, expires_at IS "
+         "NOT NULL "
          "FROM responses WHERE " +
          std::string(condition);
 }
@@ -42,15 +43,15 @@ ResponseRecord add_response(Database& database, ResponseRecord response,
   const std::int64_t old = database.number("SELECT key FROM responses WHERE id = ?", response.id);
   if (old != 0) { delete_response(database, old); }
   database.run(
-      "INSERT INTO responses (id, owner, keep_seconds, request_bytes, object) "
-      "VALUES (?, ?, ?, ?, ?)",
+      "INSERT INTO responses (id, owner, keep_seconds, request_bytes, object, crc) "
+      "VALUES (?, ?, ?, ?, ?, crc(?5))",
       response.id, response.owner, response.keep_seconds, response.request_bytes, response.object);
   response.key = database.number("SELECT last_insert_rowid()");
-  database.run("INSERT INTO response_requests VALUES (?, ?, ?)", response.key, request.seed,
-               request.body);
+  database.run("INSERT INTO response_requests VALUES (?, ?, ?, crc(?3))", response.key,
+               request.seed, request.body);
   for (const RequestFile& file : request.files) {
-    database.run("INSERT INTO response_files VALUES (?, ?, ?, ?, ?, ?, ?, ?)", response.key,
-                 file.name, file.media_type, file.id, file.param, file.note,
+    database.run("INSERT INTO response_files VALUES (?, ?, ?, ?, ?, ?, ?, ?, crc(?8))",
+                 response.key, file.name, file.media_type, file.id, file.param, file.note,
                  static_cast<std::int64_t>(file.is_old ? 1 + file.answers_before : 0), file.bytes);
   }
   append_events(database, response.key, events);
@@ -74,11 +75,12 @@ std::vector<ResponseRecord> unfinished_responses(Database& database) {
 }
 
 ResponseRequest response_request(Database& database, std::int64_t key) {
-  Rows row = database.query("SELECT body, seed FROM response_requests WHERE response = ?", key);
+  Rows row = database.query(
+      "SELECT checked(body, crc), seed FROM response_requests WHERE response = ?", key);
   if (!row.next()) { return {}; }
   ResponseRequest request{.body = row.text(0), .seed = row.number(1)};
   Rows files = database.query(
-      "SELECT name, media_type, id, param, note, is_old, bytes FROM response_files "
+      "SELECT name, media_type, id, param, note, is_old, checked(bytes, crc) FROM response_files "
       "WHERE response = ? ORDER BY rowid",
       key);
   while (files.next()) {
@@ -103,15 +105,15 @@ void append_events(Database& database, std::int64_t key, const EventRange& event
   if (!is_unfinished_response(database, key)) { return; }
   std::int64_t number = events.first;
   for (const ResponseEvent& event : events.events) {
-    database.run("INSERT OR IGNORE INTO response_events VALUES (?, ?, ?, ?)", key, number++,
-                 event.name, event.json);
+    database.run("INSERT OR IGNORE INTO response_events VALUES (?, ?, ?, ?, crc(?4))", key,
+                 number++, event.name, event.json);
   }
 }
 
 void end_response(Database& database, std::int64_t key, const std::string& object,
                   std::int64_t now) {
   database.run(
-      "UPDATE responses SET object = ?, expires_at = ? + keep_seconds "
+      "UPDATE responses SET object = ?, crc = crc(?1), expires_at = ? + keep_seconds "
       "WHERE key = ? AND expires_at IS NULL",
       object, now, key);
   erase_response_request(database, key);
@@ -124,7 +126,8 @@ EventPage read_events(Database& database, std::int64_t key, std::int64_t first,
   page.rest =
       is_unfinished_response(database, key) ? EventPage::Rest::ToCome : EventPage::Rest::None;
   Rows rows = database.query(
-      "SELECT name, json FROM response_events WHERE response = ? AND number >= ? ORDER BY number",
+      "SELECT name, checked(json, crc) FROM response_events WHERE response = ? AND number >= ? "
+      "ORDER BY number",
       key, first);
   for (std::size_t bytes = 0; rows.next(); bytes += page.events.back().json.size()) {
     if (bytes > bytes_max) {
@@ -176,7 +179,8 @@ void add_key(Database& database, const KeyRecord& record, const KeyLimits& limit
   delete_key(database, record.owner, record.name);
   database.run(
       "INSERT INTO idempotency_keys (owner, name, digest, expires_at, work_id, is_stream, "
-      "content_type, header_lines, bytes, answer) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "content_type, header_lines, bytes, answer, crc) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
+      "crc(?10))",
       record.owner, record.name, record.digest, record.expires_at, record.work_id, record.is_stream,
       record.content_type, record.header_lines, record.answer.size(), record.answer);
   if (const std::int64_t last = last_surplus_key(database, record.owner, limits); last != 0) {
@@ -188,7 +192,8 @@ void add_key(Database& database, const KeyRecord& record, const KeyLimits& limit
 std::optional<KeyRecord> find_key(Database& database, const std::string& owner,
                                   const std::string& name, std::int64_t now) {
   Rows row = database.query(
-      "SELECT digest, expires_at, work_id, is_stream, content_type, header_lines, answer "
+      "SELECT digest, expires_at, work_id, is_stream, content_type, header_lines, checked(answer, "
+      "crc) "
       "FROM idempotency_keys WHERE owner = ? AND name = ? AND expires_at > ?",
       owner, name, now);
   if (!row.next()) { return std::nullopt; }

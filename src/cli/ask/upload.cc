@@ -139,7 +139,7 @@ Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& nod
     return ask_node(place, node, question, view);
   };
   Result<Answer, AskFailure> answer = attempt();
-  while (!answer && answer.error().code == "engine_unavailable" && notes.is_terminal() &&
+  while (!answer && answer.error().code == "engine_unavailable" &&
          waits_for_model(place, node, notes)) {
     answer = attempt();
   }

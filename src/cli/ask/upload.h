@@ -16,7 +16,7 @@ namespace murmur::cli {
     AskPlace place, const NodeAddress& node, std::vector<AttachedFile>& files, Output& notes);
 
 /// Asks like ask_node(), but uploads the question's files first, and once more if the node has
-/// dropped one. Asks for the sources apart from the answer. If `notes` is a terminal, the question
+/// dropped one. Asks for the sources apart from the answer. The question
 /// waits for a model that is on its way.
 [[nodiscard]] Result<Answer, AskFailure> ask_with_files(AskPlace place, const NodeAddress& node,
                                                         Question& question, AnswerView& view,

@@ -347,12 +347,18 @@ Result<void> choose_encoding(BatchInput& input, std::string_view start) {
   return read;
 }
 
+Error too_large(const std::string& name) {
+  return {name + ": has more than " + std::to_string(openai::kBatchFileBytesMax >> 20U) +
+          " MB of text; split it"};
+}
+
 Result<BatchInput> open_file_input(const BatchOptions& options, const std::string& name) {
   if (is_destination(options.out, options.input)) {
     return Error{"the results would overwrite the input; choose another file with --out"};
   }
   Result<LargeFile> file = LargeFile::open(options.input, openai::kBatchFileBytesMax);
   if (!file) { return file.error(); }
+  if (file->size() > openai::kBatchFileBytesMax) { return too_large(name); }
   BatchInput input{.file = *std::move(file), .name = name};
   if (options.task.prompt.empty()) { return input; }
   const Result<std::string> start =
@@ -441,10 +447,7 @@ Result<void> check_request_lines(BatchInput& input) {
 }
 
 Result<void> check_batch_input(BatchInput& input) {
-  if (input.file.size() > openai::kBatchFileBytesMax) {
-    return Error{input.name + ": has more than " +
-                 std::to_string(openai::kBatchFileBytesMax >> 20U) + " MB of text; split it"};
-  }
+  if (input.file.size() > openai::kBatchFileBytesMax) { return too_large(input.name); }
   if (Result<void> good = input.task ? check_records(input) : check_request_lines(input); !good) {
     return good;
   }

@@ -153,7 +153,9 @@ int arrange_command(const CommandLine& line) {
   }
   if (!model.empty()) {
     tell_whose_node("arrange", arrange->node);
-    json = fetch_for("arrange", arrange->node, owner_post(arrange->target(), "model", model));
+    const std::string target =
+        arrange->target() + (model == arrange->choice ? "" : "&offered=true");
+    json = fetch_for("arrange", arrange->node, owner_post(target, "model", model));
     if (!json) { return json.error(); }
     if (!arrange->json) { return follow_arrangement(*arrange, daemon::read_arrangements(*json)); }
   }

@@ -122,7 +122,12 @@ void EngineLink::set_can_guess(bool can_guess) {
   if (std::exchange(can_guess_, can_guess) != can_guess && ready_) { tell_ready(); }
 }
 
+void EngineLink::hold(bool holds) {
+  if (std::exchange(is_held_, holds) && ready_) { tell_ready(); }
+}
+
 void EngineLink::tell_ready() {
+  if (is_held_) { return; }
   const engine::EngineInfo& info = info_;
   const std::uint64_t parameters =
       info.parameters > 0 ? info.parameters : moa::parameters_in(info.model);

@@ -36,6 +36,8 @@ class EngineLink final : public engine::EngineSink {
   [[nodiscard]] bool is_set_aside() const { return is_set_aside_; }
   /// Says that no engine will be ready soon, so that no job waits for one.
   void do_without(const Sentence& reason);
+  /// While it is held, an engine that is ready takes queries, but gets no jobs.
+  void hold(bool holds);
   /// Names a model that is not ready yet, so that a request for it learns why.
   void expect(std::string model) { info_ = {.model = std::move(model)}; }
   /// Tells the members how the model is split, or how much memory it lacks.
@@ -92,6 +94,7 @@ class EngineLink final : public engine::EngineSink {
   FindPartners find_partners_;
   std::uint32_t offered_mebibytes_ = 0;
   engine::EngineInfo info_;
+  bool is_held_ = false;
   Sentence absence_;  // the reason of do_without(), until an engine is ready
   bool ready_ = false;
   bool is_set_aside_ = false;

@@ -87,6 +87,7 @@ constexpr auto kOrderMembers = [](auto& order, const auto& member) {
   member("number", order.number);
   kArrangementMembers(order.plan, member);
   member("named", order.is_named);
+  member("offered", order.is_offered);
   member("cancelled", order.is_cancelled);
   member("languages", order.languages);
 };

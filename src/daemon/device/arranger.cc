@@ -159,16 +159,16 @@ HousemateReport Arranger::report() {
     it.own_models = {*figures_};
   }
   std::erase_if(it.stored, [&](const std::string& name) {  // members cannot copy these
-    std::error_code gone;
     const auto file = name == "embedder" ? std::nullopt : store_.find(name);
-    const bool stays_here = file && (std::filesystem::is_symlink(file->path, gone) ||
-                                     !is_public(*file) || is_withheld(config.withheld, *file));
+    const bool stays_here = file && (engine::is_linked(file->path) || !is_public(*file) ||
+                                     is_withheld(config.withheld, *file));
     if (stays_here) { it.own_models.push_back(*models::find_known(name)); }
     return stays_here;
   });
   for (const std::string& file : follower_.record().used) {
     if (!it.has(file)) { it.unwanted.push_back(file); }
   }
+  std::ranges::copy(failed_trials(store_), std::back_inserter(it.unwanted));
   const bool is_measuring = it.device.speeds.empty() && host_.model.speeds().is_measuring();
   return {it,
           config.leaves_choice,
@@ -261,6 +261,10 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
     held.push_back(wanted);
   }
   std::vector<models::KnownModel> obtainable = models::obtainable_models(store_, held);
+  std::erase_if(obtainable, [&, failed = failed_trials(store_)](const models::KnownModel& it) {
+    return it.name != wanted && purpose != Purpose::Present &&
+           std::ranges::count(failed, it.name) > 0;
+  });
   if (purpose == Purpose::FirstOffer && has_own_models && host_.driver.loop().now() < ask_hub_at_) {
     std::erase_if(obtainable, [&](auto& it) { return std::ranges::count(held, it.name) == 0; });
   }
@@ -406,7 +410,7 @@ Result<void> Arranger::take(const http::ArrangeRequest& request, Purpose purpose
     if (const Result<void> taken = take_own_part(*plan); !taken) { return taken; }
   }
   if (request.is_first) { leave_choice(); }
-  choose(*plan, request.language, !request.is_first);
+  choose(*plan, request.language, !request.is_first, request.is_offered);
   return {};
 }
 
@@ -546,7 +550,8 @@ void Arranger::advise(http::ClusterView& view) const {
 
 // --- Orders
 
-void Arranger::choose(models::Arrangement plan, const std::string& languages, bool is_named) {
+void Arranger::choose(models::Arrangement plan, const std::string& languages, bool is_named,
+                      bool is_offered) {
   const auto recommended = planner(Purpose::Offer).recommend(languages);
   plan.is_recommended = plan.is_recommended || (recommended && recommended->model == plan.model);
   const auto own = std::ranges::find(plan.parts, host_.config.name, &models::Part::device);
@@ -561,7 +566,8 @@ void Arranger::choose(models::Arrangement plan, const std::string& languages, bo
   }
   must_choose_ = false;
   const std::uint64_t number = follower_.order().number + 1;
-  hear(to_json(Order{number, with_commands(std::move(plan)), is_named, false, languages}));
+  hear(to_json(
+      Order{number, with_commands(std::move(plan)), is_named, false, languages, "", is_offered}));
 }
 
 void Arranger::take_choice_back() {
@@ -611,6 +617,8 @@ asio::awaitable<void> Arranger::watch() {
   is_asking_ = false;
   asio::steady_timer pause(host_.driver.loop().executor());
   std::string judged;
+  constexpr std::uint64_t kStuckSurveyS = 60;
+  std::uint64_t stuck_s = 0;
   for (std::uint64_t second = 0;; ++second) {
     if (must_choose_ && second % 10 == 0) {  // memory, disk or a lender may come later
       const std::optional<models::Arrangement> plan = co_await first_recommendation(Purpose::Auto);
@@ -636,7 +644,15 @@ asio::awaitable<void> Arranger::watch() {
       cares = cares || (it.meta.offered_mebibytes > 0 && it.meta.model != engine.model);
     }
     const bool is_news = cares && names != judged && !(others.empty() && judged.empty());
-    const bool follows = host_.config.leaves_choice && follower_.is_busy() && !must_choose_;
+    // Only a person can help an order that is stuck, and that may take days.
+    const bool is_stuck = std::ranges::any_of(follower_.order().plan.parts, [&](const auto& part) {
+      return follower_.is_busy() &&
+             std::ranges::contains(std::array{Step::Failed, Step::Owner},
+                                   follower_.progress_of(part, members()).step);
+    });
+    stuck_s = is_stuck ? stuck_s + 1 : 0;
+    const bool follows = host_.config.leaves_choice && follower_.is_busy() && !must_choose_ &&
+                         (stuck_s < kStuckSurveyS || stuck_s % kStuckSurveyS == 0);
     const bool is_missed =
         second % 10 == 0 && std::ranges::any_of(follower_.order().plan.parts, [&](auto& part) {
           return names.find(part.device) != std::string::npos &&
@@ -743,8 +759,22 @@ void Arranger::load(const std::string& model) {
   std::string path;
   if (const auto stored = store_.find(model)) { path = stored->path; }
   if (paths_.contains(model) && platform::status_of(paths_[model])) { path = paths_[model]; }
-  const auto done = [this](const Result<void>& used) {
-    follower_.loaded(host_.driver.loop().now(), used);
+  const models::KnownModel* const known = models::find_known(model);
+  if (follower_.order().is_offered && known != nullptr && !known->is_owners) {
+    host_.model.doubt(path);
+  }
+  const auto done = [this, model](Result<void> used) {
+    const CodedSentence* const cause = used ? nullptr : used.error().message.coded();
+    const bool is_unfit = cause != nullptr && cause->wording->code == "model_failed_trial";
+    if (is_unfit) {
+      note_failed_trial(store_, model);
+      must_choose_ = host_.config.has_no_model;
+      if (const auto next = planner(Purpose::Offer).recommend(household_languages())) {
+        used = Error{say("about", used.error().message, say("trial_next", next->model))};
+      }
+      spdlog::error("{}", used.error().message.text());
+    }
+    follower_.loaded(host_.driver.loop().now(), used, is_unfit);
   };
   if (path.empty() && !model.empty()) { return done(Error{say("model_not_here", model)}); }
   host_.use_model(path, done);

@@ -91,7 +91,8 @@ class Arranger {
       Purpose purpose);
   void suggest();
 
-  void choose(models::Arrangement plan, const std::string& languages, bool is_named = false);
+  void choose(models::Arrangement plan, const std::string& languages, bool is_named = false,
+              bool is_offered = true);
   void hear(const std::string& order);
   void keep_record();
   [[nodiscard]] arranging::Members members();

@@ -9,6 +9,7 @@
 #include "base/say.h"
 #include "daemon/device/engine_host.h"
 #include "daemon/device/model_list.h"
+#include "daemon/device/trial.h"
 #include "daemon/settings/data_folder.h"
 #include "daemon/settings/withheld.h"
 #include "engine/gguf_shape.h"
@@ -246,6 +247,7 @@ Result<void> HostedModel::load_split(WantedModel model) {
 asio::awaitable<Result<void>> HostedModel::use(std::string path) {
   if (stopping_) { co_return Error{say("node_stopping")}; }
   if (loading_) { co_return Error{say("model_loading")}; }
+  const bool is_doubted = std::exchange(doubted_, {}) == path && !path.empty() && !has_file(path);
   if (path != config_.model_path) { config_.least_context = 0; }
   NodeConfig next = config_;
   next.model_path = path;
@@ -262,10 +264,18 @@ asio::awaitable<Result<void>> HostedModel::use(std::string path) {
   }
   if (changed) {
     std::string before = config_.model_path;
+    link_.hold(is_doubted);
     changed = co_await replace(std::move(path));
     if (const std::shared_ptr<SplitEngine> split = split_; changed && split) {
       changed = co_await split->first_attempt();
     }
+    constexpr std::uint64_t kToyParameters =
+        100'000'000;  // such a one is not meant to know anything
+    if (changed && is_doubted && link_.info().parameters >= kToyParameters) {
+      changed = co_await try_model(link_);
+    }
+    if (!changed && is_doubted) { link_.detach(say("other_model_loading")); }
+    link_.hold(false);
     if (!changed && !stopping_) {
       config_.least_context = 0;
       const Result<void> restored = co_await replace(std::move(before));

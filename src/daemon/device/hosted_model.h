@@ -44,6 +44,8 @@ class HostedModel {
   /// Loads another model file, and returns when it is ready. If that fails, the node has the model
   /// that it had before.
   [[nodiscard]] boost::asio::awaitable<Result<void>> use(std::string path);
+  /// Has the next use() fail unless this file passes its trial (trial.h).
+  void doubt(std::string path) { doubted_ = std::move(path); }
   /// Gives the model so long a context at its next load. Returns the path for use(), which is empty
   /// if it has that context now. The error says why it cannot have it.
   [[nodiscard]] Result<std::string> widen(std::uint32_t wanted, bool is_for_member);
@@ -127,6 +129,7 @@ class HostedModel {
   std::shared_ptr<ModelIdentity> identity_;  // null: it has no model file, or is in no cluster
   boost::asio::steady_timer identity_timer_{executor_};
   Sentence fault_;
+  std::string doubted_;
   bool loading_ = true;  // from the start on
   bool stopping_ = false;
 };

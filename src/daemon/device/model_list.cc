@@ -8,6 +8,7 @@
 #include "engine/device_facts.h"
 #include "engine/gguf_check.h"
 #include "engine/gguf_shape.h"
+#include "engine/preset.h"
 #include "models/advice.h"
 #include "models/catalogue.h"
 #include "models/store.h"
@@ -118,7 +119,8 @@ void show_placement(const Result<split::Placement>& placement, http::ModelView& 
 
 bool is_same_file(const std::string& a, const std::string& b) {
   std::error_code ignored;  // a missing file is not the same
-  return std::filesystem::equivalent(a, b, ignored);
+  // Two of Ollama's models may differ only in their system texts.
+  return std::filesystem::equivalent(a, b, ignored) && engine::preset_of(a) == engine::preset_of(b);
 }
 
 http::ModelsView ModelList::view(const ModelRoom& room, const std::string& used,

@@ -90,6 +90,9 @@ void NodeDriver::perform(const node::Action& action) {
                  [&](const node::DetachPeer& gone) { peers_.perform(gone); },
                  [&](const node::GossipOrder& gossip) { gossip_->perform(gossip.order); },
                  [&](const node::RankTexts& rank) { reranker_.perform(rank); },
+                 [&](const node::DoWork& it) {
+                   workers_.run(it.work, [this, run = it.run] { loop_.tell(node::WorkDone{run}); });
+                 },
                  [&](const auto& reply) { clients_.perform(reply); },
              },
              action);

@@ -16,6 +16,7 @@
 #include "daemon/core/core_loop.h"
 #include "daemon/core/engine_links.h"
 #include "daemon/core/node_metrics.h"
+#include "daemon/core/workers.h"
 #include "daemon/driver/client_link.h"
 #include "net/peer/peer_client.h"
 
@@ -101,6 +102,7 @@ class NodeDriver {
   std::optional<GossipLink> gossip_;   // set in a cluster
   std::optional<ClusterAdmin> admin_;  // set in a cluster
   NoCluster no_cluster_{loop_};
+  Workers workers_{loop_.executor()};
 };
 
 }  // namespace murmur::daemon

@@ -64,9 +64,11 @@ std::size_t DocumentCache::bytes_of(const document::Document& document) {
   const auto size = [](const auto&... all) { return (std::span(all).size_bytes() + ...); };
   constexpr std::size_t kUsualVectorBytes = 384;
   const auto& file = document.scanned ? document.scanned->bytes : document.picture;
-  return kEntryBytes + (kUsualVectorBytes * document.passages.size()) + (file ? file->size() : 0) +
-         size(document.source.text, document.source.pages, document.source.headings,
-              document.source.rows, document.passages, document.parts, document.postings);
+  return kEntryBytes + (kUsualVectorBytes * passages_to_embed(document).size()) +
+         (file ? file->size() : 0) + parsed_bytes_max(document.source) +
+         size(document.source.text, document.source.values, document.source.pages,
+              document.source.headings, document.source.rows, document.passages, document.parts,
+              document.postings);
 }
 
 namespace {
@@ -102,6 +104,7 @@ struct DocumentStore::Upload {
 struct DocumentStore::Job {
   explicit Job(const net::asio::any_io_executor& executor) : wait(executor) {}
 
+  std::string owner;
   std::string id;
   std::string key;  ///< in the cache; empty: the document is not to be kept
   std::string hint;
@@ -219,6 +222,7 @@ void DocumentStore::enqueue(const std::shared_ptr<Upload>& upload) {
   if (found == jobs_.end()) {
     found = jobs_.insert(found, std::make_shared<Job>(executor_));
     Job& job = **found;
+    job.owner = upload->owner;
     job.id = id;
     job.key = key;
     job.hint = upload->hint;
@@ -243,10 +247,11 @@ void DocumentStore::start_jobs() {
   const auto running = static_cast<std::size_t>(std::distance(jobs_.begin(), waiting));
   if (waiting == jobs_.end() || running >= config_.children_max) { return; }
   const std::shared_ptr<Job>& job = *waiting;
-  job->extraction = Extraction::of_document(executor_, config_.program, job->hint, job->bytes,
-                                            [this, weak = std::weak_ptr(job)](Outcome outcome) {
-                                              on_extracted(weak.lock(), std::move(outcome));
-                                            });
+  job->extraction = Extraction::of_next(
+      idle_.first == job->owner ? std::move(idle_.second) : nullptr, executor_, config_.program,
+      job->hint, job->bytes, [this, weak = std::weak_ptr(job)](Outcome outcome) {
+        on_extracted(weak.lock(), std::move(outcome));
+      });
   job->wait.cancel();
 }
 
@@ -258,6 +263,7 @@ void DocumentStore::on_extracted(const std::shared_ptr<Job>& job, Outcome outcom
     if (refusals_.size() > config_.refusals_max) { refusals_.pop_front(); }
     return end(job, outcome.error());
   }
+  if (job->owner != jobs::kGuests) { idle_ = {job->owner, std::move(job->extraction)}; }
   outcome->vectors = std::make_shared<document::Vectors>();
   if (!outcome->source.scans.empty()) {
     outcome->scanned = std::make_shared<const document::Scanned>(

@@ -107,6 +107,9 @@ class DocumentStore final : public http::DocumentService {
   Chores chores_{executor_, config_.device};
   Meaning meaning_{executor_, chores_};
   std::list<std::shared_ptr<Job>> jobs_;  // running and waiting, oldest first
+  /// The child that has read the last file well, and that file's owner. Only the same owner's next
+  /// file goes to it, since a file might have taken it over.
+  std::pair<std::string, std::unique_ptr<Extraction>> idle_;
   using Refused = std::pair<std::string, Error>;
   std::deque<Refused> refusals_;  // with their files' ids, oldest first
   std::size_t pending_ = 0;

@@ -26,6 +26,8 @@ class Extraction {
     std::string path = platform::program_to_restart();
     std::vector<std::string> arguments = {std::string(extract::kChildCommand)};
     Duration time_max = extract::kTimeMax;
+    /// A child stays for the next file if it has only had files below this size.
+    std::size_t series_bytes_max = 256U << 10U;
   };
 
   /// Calls `done` once and later, unless the result is destroyed before; `done` may destroy it. If
@@ -33,6 +35,12 @@ class Extraction {
   [[nodiscard]] static std::unique_ptr<Extraction> of_document(
       const boost::asio::any_io_executor& executor, const Program& program, const std::string& hint,
       std::shared_ptr<const std::string> bytes, Done<document::Document> done);
+  /// Does the same for one of many small files, which cost far less than the start of a child.
+  /// `last` is null or has ended. Its child is used again, unless it has been idle for a second.
+  [[nodiscard]] static std::unique_ptr<Extraction> of_next(
+      std::unique_ptr<Extraction> last, const boost::asio::any_io_executor& executor,
+      const Program& program, const std::string& hint, std::shared_ptr<const std::string> bytes,
+      Done<document::Document> done);
   /// The same for a step of text recognition.
   [[nodiscard]] static std::unique_ptr<Extraction> of_bytes(
       const boost::asio::any_io_executor& executor, const Program& program, const std::string& hint,

@@ -7,8 +7,13 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <filesystem>
+#include <format>
+#include <fstream>
+#include <iomanip>
+#include <sstream>
 #include <utility>
 
+#include "api/chat/member_job.h"
 #include "api/json/json_members.h"
 #include "api/ollama/ollama.h"
 #include "base/text.h"
@@ -17,6 +22,7 @@
 #include "daemon/settings/withheld.h"
 #include "engine/child_process.h"
 #include "engine/gguf_shape.h"
+#include "engine/preset.h"
 #include "engine/quants.h"
 #include "models/names.h"
 #include "models/store.h"
@@ -131,8 +137,7 @@ asio::awaitable<void> Shelf::scan(std::string ollama_model) {
 
 bool Shelf::is_only_linked(const std::string& name) const {
   return std::ranges::any_of(models_, [&](const ShelvedModel& it) {
-    std::error_code gone;
-    return it.offer.name == name && !it.offer.is_own && std::filesystem::is_symlink(it.path, gone);
+    return it.offer.name == name && !it.offer.is_own && engine::is_linked(it.path);
   });
 }
 
@@ -141,7 +146,38 @@ bool Shelf::withholds(const wire::ModelOffer& offer) const {
                              [&](const std::string& name) { return is_meant_by(name, offer); });
 }
 
+void Shelf::recall() {
+  std::ifstream file(models::Store(models_folder(config_)).path_of("offers"));
+  Seen seen;
+  for (std::string path, json;
+       file >> std::quoted(path) >> std::quoted(seen.version) >> seen.knows_abilities &&
+       std::getline(file, json);) {
+    for (wire::ModelOffer& offer : openai::read_offers(json)) {
+      seen.offer = std::move(offer);
+      seen_[path] = seen;
+    }
+  }
+}
+
+void Shelf::remember(const std::vector<ShelvedModel>& models) const {
+  std::ostringstream text;
+  for (const ShelvedModel& it : models) {
+    if (it.path.empty()) { continue; }
+    const Seen& seen = seen_.at(it.path);
+    text << std::quoted(it.path) << ' ' << std::quoted(seen.version) << ' ' << seen.knows_abilities
+         << ' ' << openai::offers_json({seen.offer}) << '\n';
+  }
+  (void)write_private_file(models::Store(models_folder(config_)).path_of("offers"), text.str());
+}
+
 asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
+  if (!has_scanned_) { recall(); }
+  // An offer also depends on the program and its settings.
+  static const std::string kProgram =
+      platform::status_of(platform::program_to_restart()).value_or(platform::FileStatus()).changed;
+  const std::string settings = std::format("{} {} {} {}", kProgram, config_.slots,
+                                           config_.context_tokens, config_.engine_program.empty());
+  bool has_learned = false;
   std::vector<models::StoredModel> stored = models::Store(models_folder(config_)).models();
   const std::string own = config_.model_path;
   const auto is_own = [&](const models::StoredModel& it) { return is_same_file(it.path, own); };
@@ -151,9 +187,9 @@ asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
                       std::filesystem::file_size(own, gone), std::nullopt});
   }
   for (const models::StoredModel& model : stored) {
-    const auto written = std::filesystem::last_write_time(model.path, gone).time_since_epoch();
-    const std::string version = std::to_string(model.bytes) + ' ' +
-                                std::to_string(static_cast<std::int64_t>(written.count()));
+    const std::string changed =
+        platform::status_of(model.path).value_or(platform::FileStatus()).changed;
+    const std::string version = std::format("{} {} {}", model.bytes, changed, settings);
     Seen& seen = seen_[model.path];
     if (seen.version != version) {
       asio::thread_pool worker(1);
@@ -163,6 +199,7 @@ asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
       const auto read = co_await asio::co_spawn(worker, std::move(reading), asio::use_awaitable);
       if (!read) { spdlog::info("a model is not offered: {}", printable(read.error().message)); }
       seen = {version, read ? *read : wire::ModelOffer()};
+      has_learned = has_learned || read;
     }
     if (seen.offer.name.empty()) { continue; }
     seen.offer.is_own = is_own(model);
@@ -170,9 +207,11 @@ asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
     if (!seen.offer.is_own && seen.offer.kind == "chat" && !withholds(seen.offer) &&
         !std::exchange(seen.knows_abilities, true)) {
       co_await learn_abilities(model.path, seen.offer);
+      has_learned = true;
     }
     found.push_back({seen.offer, model.path});
   }
+  if (has_learned) { remember(found); }
 }
 
 asio::awaitable<void> Shelf::scan_ollama(std::vector<ShelvedModel>& found, std::string own) {

@@ -17,7 +17,8 @@ struct ShelvedModel {
 };
 
 /// Knows the models in the node's folder and those of its Ollama, with their sizes and abilities.
-/// It looks into a file again only after that has changed.
+/// It looks into a file again only after that has changed, also over a restart: the file `offers`
+/// in the folder has a line for each, with its path, its version and its offer.
 class Shelf {
  public:
   /// `config` must outlive it.
@@ -43,6 +44,9 @@ class Shelf {
   [[nodiscard]] boost::asio::awaitable<void> scan_folder(std::vector<ShelvedModel>& found);
   [[nodiscard]] boost::asio::awaitable<void> scan_ollama(std::vector<ShelvedModel>& found,
                                                          std::string own);
+
+  void recall();
+  void remember(const std::vector<ShelvedModel>& models) const;
 
   const NodeConfig& config_;
   std::map<std::string, Seen> seen_;  // by path, or by Ollama's name

@@ -38,6 +38,7 @@ class DocumentStoreTest : public testing::Test {
   void open(const std::string& command, DocumentStoreConfig config = {}) {
     config.program.path = "/bin/sh";
     config.program.arguments = {"-c", command};
+    config.program.series_bytes_max = 0;
     store_.emplace(io_.get_executor(), std::move(config));
   }
 

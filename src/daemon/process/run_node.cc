@@ -381,9 +381,7 @@ class NodeProcess {
     asio::steady_timer timer(io_);
     while (!stopping_ && !plan_.states.folder.empty()) {
       engine::delete_old_states(plan_.states.folder);
-      (void)platform::make_folder(plan_.states.folder);  // the owner may have deleted them
-      (void)platform::make_folder(plan_.states.scratch);
-      engine::make_empty_file(plan_.states.scratch + engine::kSpareNote);
+      engine::make_own_folder(plan_.states);
       co_await net::sleep_for(timer, std::chrono::minutes(1));
     }
   }
@@ -701,6 +699,7 @@ class NodeProcess {
 int run_node(const NodeConfig& config, MakeRoom make_room, FirstPull first_pull, PageStart* page) {
   // Each client is a connection, which takes three under TLS, and the usual limit is 1024.
   platform::allow_descriptors(65536);
+  platform::return_freed_memory();
   NodeConfig named = config;
   asio::io_context io{1};
   std::unique_ptr<Cluster> cluster;

@@ -72,6 +72,12 @@ std::string cleaned(std::string_view text) {
   std::string clean;
   clean.reserve(text.size());
   while (!text.empty()) {
+    const auto plain = static_cast<std::size_t>(
+        std::ranges::find_if(text, [](char it) { return (it < ' ' && it != '\n') || it > '~'; }) -
+        text.begin());
+    clean += text.substr(0, plain);
+    text.remove_prefix(plain);
+    if (text.empty()) { break; }
     const char32_t c = take_character(text);
     if (c == '\r') {
       skip_line_end(text);

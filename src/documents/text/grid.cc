@@ -130,7 +130,7 @@ void Grid::merge(const Merge& cells) {
   if (cells.rows > 1 || cells.columns > 1) { merges_.push_back(cells); }
 }
 
-bool Grid::is_full() const { return cells_ > kGridCellsMax || bytes_ > 4 * document::kTokensMax; }
+bool Grid::is_full() const { return cells_ > kGridCellsMax || bytes_ > document::kTextBytesMax; }
 
 Grid::Head Grid::head_in(std::size_t first, std::size_t end, bool is_first) const {
   if (first < marked_rows) { return {first, std::min(marked_rows, end - 1)}; }
@@ -252,15 +252,40 @@ void find_csv_tables(document::Source& source, bool is_named) {
   // The rows above the header may be a narrower table.
   CsvReader reader(text, separator);
   if (named_separator(text) != 0) { (void)reader.next_row(); }
-  while (!reader.at_end()) {
-    const std::string_view rest = reader.rest();
-    const CsvRow row = reader.next_row();
+  // Headers depend only on the first and the last rows between two empty ones.
+  std::size_t sampled = 0;
+  std::vector<document::Span> skipped;
+  const auto add = [&](document::Span span) {
+    const CsvRow row = CsvReader(span.in(text), separator).next_row();
     for (std::size_t i = 0; i < row.cells.size(); ++i) { grid.set(spans.size(), i, row.cells[i]); }
-    std::string_view line = rest.substr(0, rest.size() - reader.rest().size());
+    spans.push_back(span);
+  };
+  for (std::string_view rest = reader.rest(); !rest.empty();) {
+    std::string_view line = rest.substr(0, rest.find('\n'));
+    bool has_text =
+        std::ranges::any_of(line, [&](char c) { return c != separator && c != ' ' && c != '\t'; });
+    if (line.contains('"')) {
+      reader = CsvReader(rest, separator);
+      has_text = used_cells(reader.next_row()) > 0;
+      line = rest.substr(0, rest.size() - reader.rest().size());
+      rest = reader.rest();
+    } else {
+      rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    }
     line = line.substr(0, line.find_last_not_of(" \t\n") + 1);  // a tab at its start is a cell
-    spans.push_back({offset_of(rest), offset_of(rest) + static_cast<std::uint32_t>(line.size())});
-    if (!line.empty()) { source.rows.push_back(spans.back()); }
+    const document::Span span{offset_of(line),
+                              offset_of(line) + static_cast<std::uint32_t>(line.size())};
+    if (!line.empty()) { source.rows.push_back(span); }
+    sampled = has_text ? sampled + 1 : 0;
+    if (sampled > 2 * kRowsSampled) {
+      if (skipped.size() == 2) { skipped.erase(skipped.begin()); }
+      skipped.push_back(span);
+      continue;
+    }
+    std::ranges::for_each(std::exchange(skipped, {}), add);
+    add(span);
   }
+  std::ranges::for_each(skipped, add);
   for (const Grid::Head head : grid.heads()) {
     if (!source.tables.empty()) { source.tables.back().rows.end = spans[head.first].begin; }
     source.tables.push_back({{spans[head.first].begin, spans[head.end - 1].end},

@@ -173,6 +173,7 @@ document::Span TextBuilder::write_row(const Grid::Row& row, const std::vector<st
   write_gap();
   const std::uint32_t begin = size();
   flow_.source.text += cleaned(line);
+  table_bytes_ += size() - begin;
   return flow_.source.rows.emplace_back(document::Span{begin, size()});
 }
 
@@ -286,7 +287,8 @@ std::vector<Sentence> TextBuilder::gaps() const {
 }
 
 bool TextBuilder::is_full() const {
-  return has_full_grid_ || flow_.source.text.size() > 4 * document::kTokensMax;
+  return has_full_grid_ ||
+         size() > std::min(table_bytes_ + (4 * document::kTokensMax), document::kTextBytesMax);
 }
 
 Result<document::Source> TextBuilder::finish() {

@@ -92,6 +92,7 @@ class TextBuilder {
   std::set<std::string> margins_;
   std::size_t pictures_ = 0;
   std::size_t symbols_ = 0;  // that are not known
+  std::size_t table_bytes_ = 0;
   bool has_full_grid_ = false;
 };
 

@@ -198,6 +198,7 @@ void World::perform(std::size_t host, const node::Action& action) {
                  [&](const node::ReplyProgress&) {},
                  [&](const node::ReplyReading&) {},
                  [&](const node::RankTexts&) {},  // no simulated node has a reranker
+                 [&](const node::DoWork&) {},     // or a large table
                  [&](const node::ReplyEnd& end) {
                    const bool answered = std::holds_alternative<prompt::GenerationEnd>(end.end);
                    const auto submitted_at = calls_.end(host, end);

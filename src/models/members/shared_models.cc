@@ -9,6 +9,7 @@
 
 #include "base/encoding.h"
 #include "engine/gguf_check.h"
+#include "engine/preset.h"
 #include "models/names.h"
 #include "net/crypto/sha256.h"
 
@@ -101,7 +102,8 @@ std::optional<Manifest> shared_manifest(const Store& store, std::string_view nam
 std::shared_ptr<const SharedFile> SharedFile::open(const std::string& path, std::uint64_t bytes) {
   auto opened = platform::File::open(path, platform::File::kRead | platform::File::kPlain);
   const auto status = opened ? platform::status_of(opened.descriptor()) : std::nullopt;
-  if (!status || status->kind != platform::FileStatus::Kind::Regular || status->bytes != bytes) {
+  if (!status || status->kind != platform::FileStatus::Kind::Regular || status->bytes != bytes ||
+      engine::is_linked(path)) {
     return nullptr;
   }
   std::shared_ptr<SharedFile> file(new SharedFile(std::move(opened)));

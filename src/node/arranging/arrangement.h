@@ -63,6 +63,7 @@ struct Order {
   std::string languages = {};  ///< of the household, with spaces between them; empty: not known
   /// Decides between orders that were given at once. All releases must derive the same text.
   std::string tie_break = {};
+  bool is_offered = false;  ///< Murmur has proposed its model, which must therefore pass a trial
 
   [[nodiscard]] bool is_newer_than(const Order& other) const {
     return std::tie(number, tie_break, languages) >

@@ -256,14 +256,14 @@ Follower::Action Follower::load(std::string model, bool completes_part) {
   return {What::Load, std::move(model)};
 }
 
-void Follower::loaded(Instant now, const Result<void>& result) {
+void Follower::loaded(Instant now, const Result<void>& result, bool is_final) {
   const Load ended = *std::exchange(load_, {});
   has_loaded_ = result && ended.completes_part;
   if (ended.model == record_.former_model) { record_.former_model.clear(); }
   if (result || part() == nullptr) { return; }
   ++failed_loads_;
-  if (!ended.completes_part) { return; }
-  const bool gives_up = failed_loads_ >= kLoadsMax;
+  if (!ended.completes_part && !(is_final && ended.model == part()->model)) { return; }
+  const bool gives_up = is_final || failed_loads_ >= kLoadsMax;
   retry_at_ = gives_up ? Instant::never() : now + 10s;
   show(gives_up ? Step::Failed : Step::Ready, ended.model, result.error().message);
   failure_ = progress_;

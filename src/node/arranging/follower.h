@@ -85,7 +85,8 @@ class Follower {
   [[nodiscard]] std::optional<Action> next(Instant now, const Members& members,
                                            const Situation& own);
   void downloaded(Instant now, Outcome outcome, const Sentence& error);
-  void loaded(Instant now, const Result<void>& result);
+  /// A failure that `is_final` gets no further attempt.
+  void loaded(Instant now, const Result<void>& result, bool is_final = false);
   /// Lets later orders download files that the owner has removed.
   void forget_removals() { record_.used.clear(); }
 

@@ -92,14 +92,14 @@ std::optional<Id> Catalogue::best_for(const Summary& request, std::size_t presen
   return best;
 }
 
-prompt::Sources Catalogue::sources_of(const Summary& request, const Summary& slot) const {
-  prompt::Sources sources = request.label.custody.sources;
+void Catalogue::link_to_earlier(Summary& request, const Summary& slot) const {
   const auto inherit = [&](const Summary& it) {
-    if (is_continued(it, request)) { sources.add(it.label.custody.sources); }
+    if (!is_continued(it, request)) { return; }
+    request.label.custody.sources.add(it.label.custody.sources);
+    request.has_returned = true;
   };
   inherit(slot);
   for (const auto& [id, it] : entries_) { inherit(it); }
-  return sources;
 }
 
 Catalogue::Orders Catalogue::use(Id id, const Summary& request) {
@@ -109,7 +109,8 @@ Catalogue::Orders Catalogue::use(Id id, const Summary& request) {
   return {.to_write = {}, .to_delete = {id}};
 }
 
-void Catalogue::delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders) {
+Id Catalogue::delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders) {
+  std::pair<std::size_t, Id> longest;
   std::erase_if(entries_, [&](const auto& entry) {
     const Entry& it = entry.second;
     const bool is_earlier =
@@ -118,9 +119,11 @@ void Catalogue::delete_earlier_turns(const Summary& state, bool on_disk, Orders&
     if (is_earlier) {
       std::erase(orders.to_write, entry.first);
       orders.to_delete.push_back(entry.first);
+      longest = std::max(longest, {it.tokens.size(), entry.first});
     }
     return is_earlier;
   });
+  return longest.second;
 }
 
 Catalogue::Orders Catalogue::add(Id id, Summary state) {
@@ -155,11 +158,12 @@ void Catalogue::evict_down_to(std::uint64_t bytes, Orders& orders) {
 
 void Catalogue::evict(Id id, Orders& orders) {
   Entry& it = entries_.at(id);
-  if (!it.label.is_background) { delete_earlier_turns(it, true, orders); }
+  const Id earlier = it.label.is_background ? 0 : delete_earlier_turns(it, true, orders);
   it.is_on_disk = has_disk_ && !it.label.is_background &&
                   beats_reading(copy_s(it.bytes, true), it.tokens.size() - tokens_in_others(it));
   if (it.is_on_disk) {
     orders.to_write.insert(orders.to_write.begin(), id);
+    if (earlier != 0) { orders.earlier[id] = earlier; }
   } else {
     orders.to_delete.push_back(id);
     entries_.erase(id);

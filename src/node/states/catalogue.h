@@ -39,6 +39,7 @@ struct Summary {
   std::uint64_t bytes = 0;
   std::int64_t read_at_s = 0;  ///< Unix time; its template may have put that date into the tokens
   std::int64_t used_at_s = 0;  ///< when its user last asked
+  bool has_returned = false;   ///< its chat has had an earlier turn
 
   /// Returns how many tokens a prompt need not read if it begins with `same` of these.
   [[nodiscard]] std::size_t usable(std::size_t same) const;
@@ -62,6 +63,8 @@ class Catalogue {
   struct Orders {
     std::vector<Id> to_write;  ///< these leave the memory; the most recently used first
     std::vector<Id> to_delete;
+    /// For a state to write, an earlier turn of its chat among those to delete from the disk.
+    std::map<Id, Id> earlier = {};
   };
 
   Catalogue(std::uint64_t memory_bytes, bool has_disk)
@@ -72,9 +75,9 @@ class Catalogue {
   [[nodiscard]] bool is_worth_saving(const Summary& slot, const Summary& next) const;
   /// Returns the state that saves a request the most time, if its slot has `present` of its tokens.
   [[nodiscard]] std::optional<Id> best_for(const Summary& request, std::size_t present) const;
-  /// Returns the sources of a request, with those of the turns that it continues. `slot` is the
-  /// state in its slot.
-  [[nodiscard]] prompt::Sources sources_of(const Summary& request, const Summary& slot) const;
+  /// Gives a request the sources of the turns that it continues, and notes whether there are any.
+  /// `slot` is the state in its slot.
+  void link_to_earlier(Summary& request, const Summary& slot) const;
   /// Notes that a request has loaded this state. It is deleted from memory if it lives on in the
   /// slot.
   [[nodiscard]] Orders use(Id id, const Summary& request);
@@ -97,7 +100,8 @@ class Catalogue {
   [[nodiscard]] bool beats_reading(double seconds, std::size_t tokens) const;
   /// Returns how many of a state's tokens the other states can spare its chat.
   [[nodiscard]] std::size_t tokens_in_others(const Summary& state) const;
-  void delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders);
+  /// Returns the longest of them, or 0.
+  Id delete_earlier_turns(const Summary& state, bool on_disk, Orders& orders);
   void evict_down_to(std::uint64_t bytes, Orders& orders);
   void evict(Id id, Orders& orders);
 

@@ -1,6 +1,7 @@
 #include "platform/process.h"
 
 #include <fcntl.h>
+#include <malloc.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sys/prctl.h>
@@ -77,6 +78,11 @@ void limit_this_process(std::uint64_t more_bytes, Duration core_time) {
   lower_limit(RLIMIT_AS, pages_of("self").all + more_bytes);
   std::ofstream("/proc/self/oom_score_adj") << 1000;
 }
+
+// Left alone, glibc raises this size up to 32 MB, and keeps what lies below it.
+void return_freed_memory() {
+  ::mallopt(M_MMAP_THRESHOLD, 256 << 10);
+}  // NOLINT(concurrency-mt-unsafe)
 
 void name_this_thread(const char* name) { (void)::pthread_setname_np(::pthread_self(), name); }
 

@@ -66,6 +66,8 @@ void limit_this_process(std::uint64_t /*more_bytes*/, Duration core_time) {
   (void)::setrlimit(RLIMIT_CPU, &time);
 }
 
+void return_freed_memory() {}  // the system does so by itself
+
 void name_this_thread(const char* name) { (void)::pthread_setname_np(name); }
 
 std::filesystem::path own_program() {

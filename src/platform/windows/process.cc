@@ -251,6 +251,8 @@ void limit_this_process(std::uint64_t more_bytes, Duration /*core_time*/) {
   ::AssignProcessToJobObject(job_with(more_bytes).release(), ::GetCurrentProcess());
 }
 
+void return_freed_memory() {}  // the system does so by itself
+
 void name_this_thread(const char* /*name*/) {}
 int own_process_id() { return static_cast<int>(::GetCurrentProcessId()); }
 

@@ -126,6 +126,7 @@ struct ArrangeRequest {
   bool retries = false;    ///< asks a hub again that has refused or was silent
   /// The owner agrees to this device's part: to leave its model to the cluster, and to lend.
   bool takes_own_part = false;
+  bool is_offered = false;  ///< the owner has taken one of the offers, and named no model
 };
 using OnArranged = std::function<void(Result<std::string> json)>;
 

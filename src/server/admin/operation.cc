@@ -305,8 +305,12 @@ void start_arranging(const Request& request, DeviceService& device,
   const bool takes = is_post && !cancels && !retries;
   if (takes && !name) { return out->end(name.error()); }
   const ArrangeRequest wish{query_value(request.query, "language"),
-                            query_value(request.query, "first") == "true", takes ? *name : "",
-                            cancels, retries, query_value(request.query, "own") == "true"};
+                            query_value(request.query, "first") == "true",
+                            takes ? *name : "",
+                            cancels,
+                            retries,
+                            query_value(request.query, "own") == "true",
+                            query_value(request.query, "offered") == "true"};
   device.arrange(wish, answer_into(out, json_or_reason));
 }
 

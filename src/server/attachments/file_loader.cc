@@ -122,7 +122,9 @@ bool FileLoader::keep(const DocumentService::Stored& stored) {
   };
   if (std::ranges::any_of(documents_, is_equal)) { return true; }
   const std::string given = shown_name(file.name);
-  tokens_ += document->tokens;
+  constexpr std::uint64_t kFewTokens = 1000;  // they are not worth a second count
+  const bool has_tables = !document->source.tables.empty() && document->tokens > kFewTokens;
+  tokens_ += has_tables ? counted_tokens(document->source) : document->tokens;
   if (tokens_ > document::kTokensMax) {
     end(to_api_error(
         {say("files_too_long", given, tokens_, document::kTokensMax), Error::Kind::TooLarge},

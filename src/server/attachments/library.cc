@@ -313,7 +313,8 @@ asio::awaitable<Result<Libraries::OpenedPtr, Response>> Libraries::open(std::str
       std::vector<StoredText> texts;
       std::size_t bytes = 0;
       jobs::Rows rows = database.query(
-          "SELECT file, stamp, changed_at, layout, text, embedder, vectors FROM library WHERE "
+          "SELECT file, stamp, changed_at, layout, checked(text, crc), embedder, vectors FROM "
+          "library WHERE "
           "owner = ? AND name = ? AND file > ? ORDER BY file",
           owner, name, after);
       while (bytes < kLibraryStepBytes && rows.next()) {
@@ -382,8 +383,9 @@ asio::awaitable<Response> Libraries::put(Request request, Connection& connection
       database.note_erasure();
     }
     database.run(
-        "INSERT INTO library (owner, name, file, stamp, changed_at, tokens, layout, text) VALUES "
-        "(?, ?, ?, ?, ?, ?, ?, ?)",
+        "INSERT INTO library (owner, name, file, stamp, changed_at, tokens, layout, text, crc) "
+        "VALUES "
+        "(?, ?, ?, ?, ?, ?, ?, ?, crc(?8))",
         owner, name, file, kept_stamp, now, document->tokens, layout_json(document->source),
         document->source.text);
     openai::JsonWriter out;

@@ -1,7 +1,7 @@
 // Batches outlive their node's process, in a store that is the node's own and forgets in time.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, readdirSync, truncateSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { batchWhen, clientOf, ended, linesAt, startBatch, upload } from '../support/batch_api.mjs';
@@ -14,7 +14,7 @@ import {
   sql,
   storeIn,
 } from '../support/batch_store.mjs';
-import { ask, eventually, freePort, scratch, script, startNodeAt } from '../support/murmur.mjs';
+import { ask, eventually, freePort, run, scratch, script, startNodeAt } from '../support/murmur.mjs';
 
 const slow = 60_000;
 const waitsAtTenth = (i) => (i === 10 ? 'wait' : '');
@@ -165,4 +165,31 @@ test('a damaged or newer database is reported and left as it is, and chats go on
     assert.equal(await node.stop(), 0);
     assert.ok(bytesIn(data).equals(before));
   }
+});
+
+test('a changed byte in a stored file or text is noticed, and costs only that', async (t) => {
+  const data = scratch(t);
+  let node = await nodeOn(t, data);
+  const text = 'x'.repeat(200_000);
+  const [harmed, whole] = [await upload(node.client, text), await upload(node.client, text)];
+  const stored = await node.client.responses.create({ model: 'murmur', input: 'Hi', background: true });
+  const library = (name) => `${node.url}/murmur/library?name=${name}&file=a.txt&stamp=1`;
+  await fetch(library('home'), { method: 'POST', body: 'The code is 7391.' });
+  await eventually(async () => (await node.client.responses.retrieve(stored.id)).status === 'completed', 'its end');
+  await node.stop();
+  const path = join(storeIn(data), 'contents', harmed.id);
+  writeFileSync(path, readFileSync(path).fill('y', 70_000, 70_001));
+  sql(storeIn(data), "UPDATE responses SET object = replace(object, 'Hi', 'Ho')");
+  sql(storeIn(data), "UPDATE library SET text = replace(text, '7', '8')");
+
+  node = await nodeOn(t, data);
+  const content = async ({ id }) => (await node.client.files.content(id)).text();
+  await assert.rejects(content(harmed));
+  await assert.rejects(node.client.responses.retrieve(stored.id), /changed on the disk/);
+  const answer = await run(['ask', '--node', node.url, '--library', 'home', 'What is the code?']);
+  assert.match(answer.stderr, /changed on the disk/);
+  assert.equal(await content(whole), text);
+  await node.client.files.delete(harmed.id);
+  await node.client.responses.delete(stored.id);
+  assert.equal((await fetch(library('home'), { method: 'DELETE' })).status, 200);
 });

@@ -1,5 +1,6 @@
 // Two commands without flags give a household its model. The hub has small files under real names.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -106,6 +107,27 @@ test('a recommendation whose file is refused gives way to another', async (t) =>
   await runs(desk, refused === small ? 'qwen2.5-0.5b' : small);
 });
 
+test('an offered model that talks nonsense is dropped, but runs if it is named', async (t) => {
+  const hub = await hubWith(t, small);
+  const file = join(scratch(t), 'nonsense.gguf');
+  const sizes = ['--embd', '1024', '--heads', '16', '--ffn', '8192', '--layers', '4'];
+  execFileSync(join(murmur.buildDir, 'bin', 'murmur-tiny-gguf'), ['--out', file, '--type', 'q8_0', ...sizes]);
+  hub.repos['HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF'][`${large}-q4_k_m.gguf`] = readFileSync(file);
+  let desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
+  await runs(desk, small);
+  await desk.stop();
+  process.env.MURMUR_CATALOGUE = `${small},${large}`;
+  desk = await gossipNode(t, 'desk', ['up'], [], desk.data);
+
+  const { code, stdout } = await arrange(desk, 'best');
+  assert.equal(code, 1, stdout);
+  assert.match(stdout, /does not work here.*asked “.+”, it wrote.*now recommends smollm2-360m/);
+  await runs(desk, small);
+  assert.match((await arrange(desk)).stdout, /best: smollm2-360m/);
+  assert.equal((await arrange(desk, large)).code, 0);
+  await runs(desk, large);
+});
+
 test('without a terminal the smallest model replaces the default, and no named one', async (t) => {
   const hub = await hubWith(t, '');
   delete hub.repos['Qwen/Qwen2.5-0.5B-Instruct-GGUF'];
@@ -121,19 +143,20 @@ test('people wait for the first download, and programs learn of it', { skip }, a
   hub.faults = [{ stallAfter: 50_000, stalled: () => new Promise((resolve) => (goOn = resolve)) }];
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
   const terminal = onTerminal(t, ['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
+  const piped = run(['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
   await eventually(() => goOn, 'the download begins', slow);
   const progress = /smollm2-360m-instruct is still being pulled: \d+% \(1 MB\)/;
   await logged({ name: 'ask', log: { join: () => terminal.shown } }, progress);
   const refusal = { status: 503, code: 'engine_unavailable', message: progress };
   await assert.rejects(desk.client.chat.completions.create(ask('Hallo')), refusal);
-  const piped = await run(['ask', '--node', desk.url, 'Hallo']);
-  assert.deepEqual([piped.code, progress.test(piped.stderr)], [1, true], piped.stderr);
   const page = await open(t, desk);
   await put(page, 'Hallo');
   await page.locator('.working').getByText(progress).waitFor();
 
   goOn();
   assert.equal(await terminal.ended, 0, terminal.shown);
+  const { code, stderr } = await piped;
+  assert.deepEqual([code, /your question waits/.test(stderr)], [0, true], stderr);
   await page.locator('.turn .document').waitFor({ timeout: slow });
 });
 

@@ -169,3 +169,14 @@ test('sources and notes are in the language of the question, but not in a pipe',
     assert.match(await page.locator('.turn').innerText(), spanish);
   });
 });
+
+test('a table beyond the limit for text is calculated, but not translated', async (t) => {
+  const rules = [{ when: questions.all[0], answer: `${sum};` }];
+  const node = await startNode(t, 'desk', ['--script', script(t, 'm', rules)]);
+  const row = (_, i) => `2024-03-${10 + (i % 19)},Nr. ${7_000_000_000 + i},${i % 1000}.25\n`;
+  const file = join(scratch(t), 'big.csv');
+  writeFileSync(file, `Date,Reference,Amount\n${Array.from({ length: 400_000 }, row).join('')}`);
+  const asked = (question) => run(['ask', '--node', node.url, '--file', file, question]);
+  assert.match((await asked(questions.all[0])).stdout, /199900000/);
+  assert.match((await asked('Translate this into French.')).stderr, /cannot be read word by word/);
+});

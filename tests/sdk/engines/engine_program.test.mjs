@@ -111,6 +111,15 @@ test('a question is not blamed for a GPU that fails at every try', async (t) => 
   await logged(node, /another try.*switches from the GPU to the processor/s);
 });
 
+test('a question that crashes the engine anywhere fails, and the GPU stays', async (t) => {
+  const program = fakeProgram(t);
+  const node = await startNodeAt(t, 0, ['--model', student, '--engine-program', program.path]);
+  const answer = (text) => node.client.chat.completions.create(ask(text, { model: 'local' }));
+  await assert.rejects(answer('crash'));
+  await eventually(() => answer('Hallo').catch(() => null), 'an answer', 60_000);
+  assert.doesNotMatch(program.starts().at(-1).args.join(' '), /--device none/);
+});
+
 test('a program that cannot be used gets one line and status 2', async (t) => {
   const withHelp = (host) =>
     shellProgram(t, `printf '%s\\n' '--model F' '--parallel N' '--ctx-size N' '--host ${host}'`);

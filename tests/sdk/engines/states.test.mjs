@@ -5,6 +5,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmSync,
   statSync,
   truncateSync,
   writeFileSync,
@@ -75,7 +76,7 @@ test('a named model goes on after a pause, from files that end with the node', a
   const [file] = stateFiles(data);
   const bytes = readFileSync(file);
   assert.equal(await node.stop(), 0);
-  assert.deepEqual(readdirSync(join(data, 'states')), []);
+  assert.match(readdirSync(join(data, 'states')).join(), /^written-\d+$/);
 
   // Without the key, which ended with the node, a copy is of no use, not even as a kept one.
   mkdirSync(join(data, 'states', 'kept'));
@@ -130,6 +131,22 @@ test('--keep-chats outlasts restarts, and a bad file costs only a reading', asyn
   readsAll(await chat.ask(node));
   await restart(undefined, ['--no-keep-chats']);
   assert.deepEqual(stateFiles(node.data), []);
+});
+
+test('a turn adds to its file what is new, and an emptied folder costs one reading', async (t) => {
+  const node = await up(t, deep(t, 'llama'), ['--prompt-cache-mb', '1']);
+  const chats = [new Chat('', local), new Chat('', local)];
+  const size = () => stateFiles(node.data).reduce((sum, it) => sum + statSync(it).size, 0);
+  for (const [i, chat] of chats.entries()) await chat.ask(node, story(i + 1, 1500));
+  for (const chat of chats) onlyNew(await chat.ask(node));
+  const [files, bytes] = [stateFiles(node.data), size()];
+  for (const chat of [...chats, ...chats]) onlyNew(await chat.ask(node));
+  assert.deepEqual(stateFiles(node.data), files);
+  assert.ok(size() > bytes && size() < 1.5 * bytes, `${bytes} bytes have become ${size()}`);
+
+  rmSync(join(node.data, 'states'), { recursive: true });
+  for (const chat of chats) await chat.ask(node);
+  for (const chat of chats) onlyNew(await chat.ask(node));
 });
 
 test('murmur forget erases the slot, the memory and the disk', async (t) => {

@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { familyModel, tensorsOf } from '../support/families.mjs';
 import { Hub, sha256 } from '../support/hub.mjs';
 import { logged } from '../support/lending.mjs';
-import { ask, eventually, freePort, gossipNode, run, scratch } from '../support/murmur.mjs';
+import { ask, eventually, freePort, gossipNode, run, scratch, startNode } from '../support/murmur.mjs';
 import { onLoopback } from '../support/opening.mjs';
 import { onTerminal } from '../support/terminal.mjs';
 
@@ -33,12 +34,13 @@ function addBlob(bytes) {
   write(join(process.env.OLLAMA_MODELS, 'blobs', `sha256-${sha256(bytes)}`), bytes);
   return { digest: `sha256:${sha256(bytes)}`, size: bytes.length };
 }
-const manifestOf = (bytes) => {
-  const mediaType = 'application/vnd.ollama.image.model';
-  return JSON.stringify({ schemaVersion: 2, layers: bytes && [{ mediaType, ...addBlob(bytes) }] });
+const manifestOf = (bytes, more = []) => {
+  const layer = ([type, it]) => ({ mediaType: `application/vnd.ollama.image.${type}`, ...addBlob(it) });
+  const layers = bytes && [['model', bytes], ...more].map(layer);
+  return JSON.stringify({ schemaVersion: 2, layers });
 };
-const addToOllama = (place, bytes) =>
-  write(join(process.env.OLLAMA_MODELS, 'manifests', place), manifestOf(bytes));
+const addToOllama = (place, bytes, more) =>
+  write(join(process.env.OLLAMA_MODELS, 'manifests', place), manifestOf(bytes, more));
 const library = 'registry.ollama.ai/library';
 
 function contents(folder) {
@@ -128,6 +130,49 @@ for (const [answer, model] of [
     assert.deepEqual(contents(process.env.OLLAMA_MODELS.replace('-absent', '')), before);
   });
 }
+
+test("a model of Ollama's keeps its system text and parameters beside its base", async (t) => {
+  await newHome(t);
+  const weights = bytesOf(t, 'llama');
+  addToOllama(`${library}/plain/latest`, weights);
+  const system = ['system', 'Antworte „knapp“. '.repeat(10)];
+  addToOllama(`${library}/tutor/latest`, weights, [system, ['params', '{"num_predict":3}']]);
+  const usageOf = async (node, model, more) =>
+    (await node.client.chat.completions.create(ask('Hi', { model, ignore_eos: true, ...more }))).usage;
+  const plain = await startNode(t, 'plain', ['--model', 'plain']);
+  const bare = await usageOf(plain, 'plain', { max_tokens: 5 });
+  await plain.stop();
+  assert.match((await run(['models'])).stderr, /tutor:latest/);
+  const tutor = await startNode(t, 'tutor', ['--model', 'tutor']);
+  const own = await usageOf(tutor, 'tutor');
+  assert.ok(own.prompt_tokens > bare.prompt_tokens + 150, JSON.stringify([own, bare]));
+  assert.equal(own.completion_tokens, 3);
+  assert.equal((await usageOf(tutor, 'plain', { max_tokens: 5 })).prompt_tokens, bare.prompt_tokens);
+});
+
+test("the folder that is set in Ollama's app is found", async (t) => {
+  const home = await newHome(t);
+  addToOllama(`${library}/moved/latest`, bytesOf(t, 'llama'));
+  const settings = new DatabaseSync(write(join(home, 'Library/Application Support/Ollama/db.sqlite'), ''));
+  settings.exec(`CREATE TABLE settings AS SELECT '${process.env.OLLAMA_MODELS}' AS models`);
+  settings.close();
+  delete process.env.OLLAMA_MODELS;
+  assert.match((await run(['models'])).stderr, /moved:latest/);
+});
+
+test('a pulled model outlasts the program that had its file', async (t) => {
+  await newHome(t);
+  const bytes = bytesOf(t, 'llama');
+  const hub = await Hub.start(t, { 'me/oak': { 'oak-Q8_0.gguf': bytes } });
+  process.env.HF_ENDPOINT = hub.url;
+  addToOllama(`${library}/tree/latest`, bytes);
+  hub.hubFaults = [{ status: 401 }]; // as for a token that has expired
+  const pulled = await run(['pull', 'me/oak'], { env: { HF_TOKEN: 'hf_expired' } });
+  assert.deepEqual([pulled.code, hub.loads.length], [0, 0], pulled.stderr);
+  fs.rmSync(process.env.OLLAMA_MODELS, { recursive: true });
+  await startNode(t, 'desk', ['--model', 'oak-Q8_0']);
+  assert.equal(hub.loads.length, 0);
+});
 
 test("the catalogue's own file is used in place, and murmur rm leaves it", async (t) => {
   const home = await newHome(t);

@@ -25,6 +25,7 @@ function help() {
 
 function chat(response, { messages }) {
   response.setHeader('content-type', 'text/event-stream');
+  if (messages.at(-1).content === 'crash') process.exit(1);
   if (messages.at(-1).content === 'too long') {
     const message = 'the request exceeds the available context size';
     return response.end(`error: ${JSON.stringify({ code: 400, message })}\n\n`);

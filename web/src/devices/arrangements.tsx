@@ -135,7 +135,7 @@ export function Offers({ isFirst = false }: { isFirst?: boolean }) {
   const w = words.value;
   // English may be only the page's default, so it leaves the language to the household.
   const language = spoken.value === 'en' ? '' : spoken.value;
-  const path = `/murmur/arrangements?language=${language}&first=${isFirst}` as const;
+  const path = `/murmur/arrangements?language=${language}&first=${isFirst}&offered=true` as const;
   const [view, setView] = useState<Arrangements>();
   const [lost, setLost] = useState<Failure>();
   const { attempt, isBusy, failure } = useAttempt();

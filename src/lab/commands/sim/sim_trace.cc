@@ -84,6 +84,7 @@ struct InputWriter {
   }
   void operator()(const node::RerankerChanged&) const { out.member("event", "reranker_changed"); }
   void operator()(const node::TextsRanked&) const { out.member("event", "texts_ranked"); }
+  void operator()(const node::WorkDone&) const { out.member("event", "work_done"); }
   void operator()(const node::VerdictGiven&) const { out.member("event", "verdict_given"); }
   void operator()(const node::ClusterEntered&) const { out.member("event", "cluster_entered"); }
   void operator()(const node::ClusterMoved&) const { out.member("event", "cluster_moved"); }
@@ -131,6 +132,7 @@ struct OrderWriter {
   void operator()(const node::ReplyReading& order) const {
     out.member("order", "reply_reading").member("request", order.request.value);
   }
+  void operator()(const node::DoWork&) const { out.member("order", "do_work"); }
   void operator()(const node::RankTexts&) const { out.member("order", "rank_texts"); }
   void operator()(const node::ReplyProposalPiece& order) const {
     out.member("order", "reply_proposal_piece").member("request", order.request.value);

@@ -156,6 +156,7 @@ export const hant = {
   run_not_found: '節點已經不記得那個答案；它只記得最近的答案，停止後就會忘記',
   answer_not_found: '節點已經沒有這個答案的其餘部分；答案只保留一小時，節點停止後就會消失',
 
+  no_equal_writer: '回答中斷了：{node} 發生故障，而其他裝置的模型弱得多；請再問一次',
   engine_not_running: '引擎沒有在執行',
   engine_down: '引擎沒有在執行：{cause}',
   engine_restarts: '{cause}；正在重新啟動它',
@@ -352,6 +353,7 @@ export const hans: typeof hant = {
   run_not_found: '节点已经不记得那个答案；它只记得最近的答案，停止后就会忘记',
   answer_not_found: '节点已经没有这个答案的其余部分；答案只保留一小时，节点停止后就会消失',
 
+  no_equal_writer: '回答中断了：{node} 出现故障，而其他设备的模型弱得多；请再问一次',
   engine_not_running: '引擎没有在运行',
   engine_down: '引擎没有在运行：{cause}',
   engine_restarts: '{cause}；正在重新启动它',

@@ -109,6 +109,7 @@ export const hant = {
     '無法讀取，因為讀取程式結束了；它可能已損壞，請重新匯出或改用其他格式',
   file_must_wait: '必須等待，因為節點正在讀取太多其他檔案；請過一分鐘再試',
   file_not_now: '目前無法讀取（{cause}）；請過一分鐘再試',
+  tables_too_long: '超過 {tokens} 個詞元的表格無法逐字閱讀；請要求計算，或詢問特定的列',
   files_too_long:
     '加上 {file} 之後，檔案共約 {tokens} 個詞元，但一個請求最多只能有 {tokens_max} 個；請減少檔案',
   too_many_files: '等待讀取的檔案太多了；請重試',
@@ -335,6 +336,7 @@ export const hans: typeof hant = {
     '无法读取，因为读取程序结束了；它可能已损坏，请重新导出或改用其他格式',
   file_must_wait: '必须等待，因为节点正在读取太多其他文件；请过一分钟再试',
   file_not_now: '目前无法读取（{cause}）；请过一分钟再试',
+  tables_too_long: '超过 {tokens} 个词元的表格无法逐字阅读；请要求计算，或询问特定的行',
   files_too_long:
     '加上 {file} 之后，文件共约 {tokens} 个词元，但一个请求最多只能有 {tokens_max} 个；请减少文件',
   too_many_files: '等待读取的文件太多了；请重试',

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <set>
+#include <tuple>
 
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
@@ -65,14 +66,14 @@ Readings number_readings(const Column& column) {
   });
 }
 
-Sentence read_as(const Column& column, const std::string& cell, const std::string& value) {
-  return say("table_cell_guessed", column.name, cell, value);
+Sentence read_as(const Column& column, std::string_view cell, const std::string& value) {
+  return say("table_cell_guessed", column.name, std::string(cell), value);
 }
 
 /// Returns the date of a cell like "20240315".
-std::optional<Date> packed_date(std::string cell) {
+std::optional<Date> packed_date(std::string_view cell) {
   if (cell.size() != 8 || !as_number_within(cell, 1950'0101, 2099'1231)) { return std::nullopt; }
-  return date_in(cell.insert(6, "-").insert(4, "-"), false);
+  return date_in(std::string(cell).insert(6, "-").insert(4, "-"), false);
 }
 
 /// Returns whether a column's name says that it has dates. "Year to date" has amounts.
@@ -90,15 +91,24 @@ bool names_dates(const Column& column) {
 /// Writes a spreadsheet's serial numbers, days since 1899-12-30, as the dates that they are.
 void spell_out_serials(Column& column) {
   constexpr std::chrono::sys_days kFirstDay = std::chrono::year(1899) / 12 / 30;
-  for (std::size_t i = 1; i < column.texts.size(); ++i) {
-    const auto figure = document::figure_preferring(column.texts[i], '.');
-    if (!figure || figure->value < 10'000 || figure->value > 73'050) { continue; }  // 1927 to 2099
+  Texts texts;
+  Texts stored;
+  for (std::size_t i = 0; i < column.texts.size(); ++i) {
+    const std::string_view text = column.texts[i];
+    const auto figure = text.contains('-') ? std::nullopt : document::figure_preferring(text, '.');
+    if (!figure || figure->value < 10'000 || figure->value > 73'050) {  // 1927 to 2099
+      texts.push_back(text);
+      stored.push_back(column.stored[i]);
+      continue;
+    }
     const std::chrono::year_month_day date(kFirstDay +
                                            std::chrono::days(static_cast<int>(figure->value)));
-    column.texts[i] = iso_date((static_cast<Date>(int{date.year()}) * 10'000) +
-                               (unsigned{date.month()} * 100) + unsigned{date.day()});
-    column.stored[i].clear();
+    texts.push_back(iso_date((static_cast<Date>(int{date.year()}) * 10'000) +
+                             (unsigned{date.month()} * 100) + unsigned{date.day()}));
+    stored.push_back("");
   }
+  column.texts = std::move(texts);
+  column.stored = std::move(stored);
 }
 
 /// Returns "Jan-25" as a month of 2025.
@@ -137,7 +147,7 @@ void read_dates(Column& column, const Readings& dates, Sheet& sheet, Choices& ch
   if (dates.is_open() && !has_points) {
     // The first of each month is likelier than only the first days of January.
     for (const bool order : {true, false}) {
-      const auto is_first = [&](auto& it) { return date_in(it, order).value_or(1) % 100 == 1; };
+      const auto is_first = [&](auto it) { return date_in(it, order).value_or(1) % 100 == 1; };
       if (column.texts.size() > 3 && std::ranges::all_of(column.texts, is_first)) {
         is_day_first = order;
       }
@@ -150,11 +160,16 @@ void read_dates(Column& column, const Readings& dates, Sheet& sheet, Choices& ch
   if (!dates.is_open()) { sheet.is_day_first = is_day_first; }
   column.kind = Column::Kind::Day;
   const bool has_years = has_short_years(column, choices);
+  std::optional<Date> date;
+  std::string_view hour;  // the last text up to its first colon: a log has many times in a day
   for (std::size_t i = 0; i < column.texts.size(); ++i) {
     const std::string_view text = without_ditto(column.texts[i]);
-    std::optional<Date> date = has_years ? month_of_year(text) : packed_date(std::string(text));
-    if (!date) { date = date_in(text, is_day_first); }
-    if (!date) { date = date_in(text, !is_day_first); }
+    if (hour.empty() || !text.starts_with(hour)) {
+      hour = text.substr(0, text.find(':') + 1);
+      date = has_years ? month_of_year(text) : packed_date(text);
+      if (!date) { date = date_in(text, is_day_first); }
+      if (!date) { date = date_in(text, !is_day_first); }
+    }
     const std::optional<double> stored = stored_as(Stored::Day, column, i);
     column.values.push_back(stored > 0 && stored < 1e8 ? *stored : (date ? *date : kUnread));
   }
@@ -169,7 +184,7 @@ std::optional<Amount> amount_at(const Column& column, std::size_t text) {
   const std::optional<double> value = stored_as(Stored::Number, column, text);
   if (!value) { return std::nullopt; }
   Amount amount = look.value_or(Amount());
-  if (const std::string& shown = column.texts[text]; !look) {
+  if (const std::string_view shown = column.texts[text]; !look) {
     const std::size_t begin = std::min(shown.find_first_not_of("-("), shown.size());
     amount.before = shown.substr(begin, shown.find_first_of("-(0123456789", begin) - begin);
   }
@@ -191,56 +206,87 @@ std::string unit_of(const Amount& amount) {
   return amount.is_duration ? ":" : unit;
 }
 
-using Amounts = std::vector<std::optional<Amount>>;
+/// The amounts of a column's texts, with each unit held once.
+struct Amounts {
+  struct Cell {
+    double value = kUnread;
+    unsigned decimals = 0;
+    std::uint32_t style = 0;  ///< 0: the text is no amount
+  };
+  std::vector<Cell> cells{{}};
+  std::vector<Amount> styles{{}};
+
+  explicit Amounts(const Column& column) {
+    std::map<std::tuple<std::string, std::string, bool>, std::uint32_t, std::less<>> known;
+    for (std::size_t i = 1; i < column.texts.size(); ++i) {
+      const std::optional<Amount> it = amount_at(column, i);
+      cells.emplace_back();
+      if (!it) { continue; }
+      const auto key = std::tie(it->before, it->after, it->is_duration);
+      auto style = known.find(key);
+      if (style == known.end()) {
+        style = known.emplace(key, static_cast<std::uint32_t>(styles.size())).first;
+        styles.push_back(*it);
+      }
+      cells.back() = {it->value, it->decimals, style->second};
+    }
+  }
+};
 
 /// Beside "1:02:03", "59:10" has minutes and seconds.
 void settle_minutes(const Column& column, Amounts& amounts, Choices& choices) {
-  const auto has_seconds = [](const std::string& it) { return std::ranges::count(it, ':') == 2; };
+  const auto has_seconds = [](std::string_view it) { return std::ranges::count(it, ':') == 2; };
   if (std::ranges::none_of(column.texts, has_seconds)) { return; }
-  for (std::size_t i = 0; i < amounts.size(); ++i) {
-    const std::string& text = column.texts[i];
-    if (amounts[i] && column.stored[i].empty() && std::ranges::count(text, ':') == 1 &&
+  for (std::size_t i = 0; i < amounts.cells.size(); ++i) {
+    const std::string text(column.texts[i]);
+    if (amounts.cells[i].style != 0 && column.stored[i].empty() &&
+        std::ranges::count(text, ':') == 1 &&
         choices.follows(Doubt::Minutes, read_as(column, text, "0:" + text), column.name)) {
-      amounts[i]->value /= 60;
+      amounts.cells[i].value /= 60;
     }
   }
 }
 
 /// Takes "DR" and "CR" as signs. If only the credits are marked, they are the negative ones.
 void settle_signs(Column& column, Amounts& amounts) {
-  std::set<int> signs;
-  bool is_clear = false;  // alone, "S" and "H" may be seconds and hours
-  for (const std::optional<Amount>& amount : amounts) {
-    if (!amount) { continue; }
-    const std::string word = document::comparable(trimmed(amount->after));
-    signs.insert(sign_named(word));
-    is_clear = is_clear || (sign_named(word) != 0 && (word.size() > 1 || amount->decimals == 2));
+  std::vector<std::string> words;
+  std::vector<int> signs;
+  for (const Amount& style : amounts.styles) {
+    signs.push_back(sign_named(words.emplace_back(document::comparable(trimmed(style.after)))));
   }
-  if (!is_clear || signs.size() < 2) { return; }
-  for (std::optional<Amount>& amount : amounts) {
-    const int sign = amount ? sign_named(document::comparable(trimmed(amount->after))) : 0;
-    if (sign == 0 || std::ranges::count(amount->after, 'h') > 0) { continue; }
-    if (sign < 0 || !signs.contains(-1)) {
-      amount->value = -std::abs(amount->value);
-      column.guess = say("table_signs_guessed", trimmed(amount->after), column.name);
-    }
-    amount->after.clear();
+  // Alone, "S" and "H" may be seconds and hours.
+  const bool is_clear = std::ranges::any_of(amounts.cells, [&](Amounts::Cell it) {
+    return signs[it.style] != 0 && (words[it.style].size() > 1 || it.decimals == 2);
+  });
+  const std::set<int> met(signs.begin() + 1, signs.end());
+  if (!is_clear || met.size() < 2) { return; }
+  const auto is_sign = [&](std::size_t style) {
+    return signs[style] != 0 && !amounts.styles[style].after.contains('h');
+  };
+  for (Amounts::Cell& it : amounts.cells) {
+    if (!is_sign(it.style) || (signs[it.style] > 0 && met.contains(-1))) { continue; }
+    it.value = -std::abs(it.value);
+    column.guess = say("table_signs_guessed", trimmed(amounts.styles[it.style].after), column.name);
+  }
+  for (std::size_t style = 0; style < signs.size(); ++style) {
+    if (is_sign(style)) { amounts.styles[style].after.clear(); }
   }
 }
 
 /// Returns the unit of most cells. A few such as "5k" among plain numbers do not count.
-Amount usual_style(const Column& column, const Amounts& amounts) {
-  std::map<std::string, std::ptrdiff_t> units;
+Amount usual_style(const Column& column, const Amounts& amounts,
+                   std::span<const std::string> units) {
+  std::map<std::string_view, std::ptrdiff_t> counts;
   std::ptrdiff_t most = 0;
-  Amount style;
+  std::uint32_t usual = 0;
   for (const std::uint32_t cell : column.cells) {
-    const std::optional<Amount>& amount = amounts[cell];
-    if (!amount || unit_of(*amount).empty() || ++units[unit_of(*amount)] <= most) { continue; }
+    const std::uint32_t style = amounts.cells[cell].style;
+    if (units[style].empty() || ++counts[units[style]] <= most) { continue; }
     ++most;
-    style = *amount;
+    usual = style;
   }
   const bool is_rare = 2 * most < std::ssize(column.cells) - std::ranges::count(column.cells, 0U);
-  return is_rare && !is_currency(style.after) ? Amount() : style;
+  return amounts.styles[is_rare && !is_currency(amounts.styles[usual].after) ? 0 : usual];
 }
 
 /// Accountants put one into an empty cell.
@@ -252,7 +298,7 @@ void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, C
   column.kind = Column::Kind::Number;
   column.mark = numbers.favours_first(sheet.mark == '.') ? '.' : ',';
   // Beside 412 and 803, "1.171" has thousands.
-  const auto hundreds = std::ranges::count_if(column.texts, [](const std::string& it) {
+  const auto hundreds = std::ranges::count_if(column.texts, [](std::string_view it) {
     return it.size() == 3 && as_number_within(it, 100, 999);
   });
   if (const auto it = amount_in(numbers.differing, column.mark);
@@ -266,23 +312,27 @@ void read_numbers(Column& column, const Readings& numbers, const Sheet& sheet, C
     // A workbook may show a stored 0 as a dash.
     if (is_dash(column.texts[cell]) && column.stored[cell].empty()) { cell = 0; }
   }
-  Amounts amounts(column.texts.size());
-  for (std::size_t i = 1; i < amounts.size(); ++i) { amounts[i] = amount_at(column, i); }
+  Amounts amounts(column);
   settle_minutes(column, amounts, choices);
   settle_signs(column, amounts);
-  column.style = usual_style(column, amounts);
+  std::vector<std::string> units;
+  std::ranges::transform(amounts.styles, std::back_inserter(units), unit_of);
+  column.style = usual_style(column, amounts, units);
   const std::string unit = unit_of(column.style);
-  for (const std::optional<Amount>& amount : amounts) {
-    const bool fits = amount && (unit_of(*amount).empty() || unit_of(*amount) == unit);
-    column.values.push_back(fits ? amount->value : kUnread);
-    if (fits) { column.style.decimals = std::max(column.style.decimals, amount->decimals); }
+  for (const Amounts::Cell it : amounts.cells) {
+    const bool fits = units[it.style].empty() || units[it.style] == unit;
+    column.values.push_back(fits ? it.value : kUnread);
+    if (fits) { column.style.decimals = std::max(column.style.decimals, it.decimals); }
   }
   // "800" beside "5k" may be in another unit.
-  const auto bare = std::ranges::find_if(
-      amounts, [&](const auto& it) { return it && it->value != 0 && unit_of(*it).empty(); });
-  if (bare != amounts.end() && (column.style.is_duration || !is_currency(column.style.after))) {
-    column.guess = read_as(column, column.texts[static_cast<std::size_t>(bare - amounts.begin())],
-                           column.shown((*bare)->value, (*bare)->decimals));
+  const auto bare = std::ranges::find_if(amounts.cells, [&](Amounts::Cell it) {
+    return it.style != 0 && it.value != 0 && units[it.style].empty();
+  });
+  if (bare != amounts.cells.end() &&
+      (column.style.is_duration || !is_currency(column.style.after))) {
+    column.guess =
+        read_as(column, column.texts[static_cast<std::size_t>(bare - amounts.cells.begin())],
+                column.shown(bare->value, bare->decimals));
   }
 }
 
@@ -308,8 +358,8 @@ void find_kind(Column& column, Sheet& sheet, Choices& choices) {
   });
   const Readings numbers = number_readings(column);
   const auto packed = static_cast<std::size_t>(
-      std::ranges::count_if(std::span(column.texts).first(count + 1),
-                            [](const std::string& it) { return packed_date(it).has_value(); }));
+      std::ranges::count_if(column.texts.begin(), Texts::Iterator{&column.texts, count + 1},
+                            [](std::string_view it) { return packed_date(it).has_value(); }));
   // The labels of totals and groups often stand among the dates.
   if ((3 * dates.readable() > count && dates.readable() >= numbers.readable()) ||
       (2 * packed > count && packed == numbers.readable())) {
@@ -318,7 +368,7 @@ void find_kind(Column& column, Sheet& sheet, Choices& choices) {
              count) {
     read_numbers(column, numbers, sheet, choices);
   } else {
-    for (const std::string& text : column.texts) {
+    for (const std::string_view text : column.texts) {
       column.keys.push_back(document::comparable(folded(without_ditto(text))));
     }
   }

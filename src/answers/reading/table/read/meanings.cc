@@ -2,6 +2,7 @@
 #include "answers/reading/table/read/meanings.h"
 
 #include <algorithm>
+#include <format>
 
 #include "answers/reading/table/read/steps.h"
 #include "answers/votes/vocabulary.h"
@@ -50,14 +51,15 @@ Meanings::Meanings(const Sheet& sheet) {
   for (const Column& it : sheet.columns) {
     if (!it.use || values_.size() == kValuesMax) { continue; }
     values_.push_back({it.name});
-    asked_ += it.name + ": " + it.texts[1] + "; " + it.texts[2] + "; " + it.texts[3] + "\n";
+    asked_ +=
+        std::format("{}: {}; {}; {}\n", it.name.text(), it.texts[1], it.texts[2], it.texts[3]);
     grammar_ += " " + grammar_text(it.name + ":") + R"( (" meter reading" | " amount") "\n\n")";
   }
   if (sheet.dates() == nullptr || std::ranges::none_of(sheet.columns, is_amount)) { return; }
   std::multimap<std::size_t, const Column*> by_size;
   for (const Column& it : sheet.columns) {
     const bool is_reply =
-        std::ranges::any_of(it.keys, [](auto& key) { return moa::as_yes_or_no(key) == "no"; });
+        std::ranges::any_of(it.keys, [](auto key) { return moa::as_yes_or_no(key) == "no"; });
     const bool varies = std::ranges::count(it.cells, it.cells[0]) < std::ssize(it.cells);
     if (!it.keys.empty() && it.repeats() && varies && !is_reply && it.name != "sheet") {
       by_size.emplace(it.keys.size() - 1, &it);
@@ -69,7 +71,7 @@ Meanings::Meanings(const Sheet& sheet) {
     grammar_ += " " + grammar_text(column->name + ":");
     for (std::size_t i = 1; i <= size; ++i) {
       const std::string text = folded(utf8_prefix(column->texts[i], 40));
-      values_.push_back({column->name, column->keys[i], text});
+      values_.push_back({column->name, std::string(column->keys[i]), text});
       asked_.append(i == 1 ? " " : "; ") += text;
       grammar_ += R"( "\n" )" + grammar_text(text + " = ");
       grammar_ += R"( ("name" | "category" | label)";  // the first two end the column
@@ -148,7 +150,7 @@ void Meanings::apply(std::string_view labels, Sheet& sheet) const {
     }
     if (labels[i] == '-') { column->debits.insert(values_[i].key); }
     if (i + 1 < labels.size() && values_[i + 1].column == values_[i].column) { continue; }
-    const auto rows_with = [&](const std::set<std::string>& keys) {
+    const auto rows_with = [&](const auto& keys) {
       return std::ranges::count_if(column->cells,
                                    [&](auto it) { return keys.contains(column->keys[it]); });
     };

@@ -11,7 +11,7 @@ namespace {
 /// Returns the steps of the meters that `names` tells apart, or none if they may rise by chance.
 /// Five values are in order in one table of 120. Four are enough if they rise by little.
 Meter steps_of(const Column& reading, const Column* names, std::span<const std::uint32_t> rows) {
-  Meter meter;
+  Meter meter{.previous = std::vector(reading.cells.size(), Meter::kFirst), .falls = {}};
   std::map<std::uint32_t, std::uint32_t> last;  // the newest row of each meter
   std::ptrdiff_t rises = 0;
   for (const std::uint32_t row : rows) {
@@ -49,7 +49,8 @@ Meter meter_in(const Column& reading, const Column& time, const Sheet& sheet) {
     return {};
   }
   if (time.value(rows[0]) > time.value(rows.back())) { std::ranges::reverse(rows); }
-  std::ranges::stable_sort(rows, {}, [&](std::uint32_t row) { return time.value(row); });
+  const auto time_at = [&](std::uint32_t row) { return time.value(row); };
+  if (!std::ranges::is_sorted(rows, {}, time_at)) { std::ranges::stable_sort(rows, {}, time_at); }
   Meter best = steps_of(reading, nullptr, rows);
   for (const Column& names : sheet.columns) {
     if (!names.sql.starts_with('"') || &names == &time || !names.repeats()) { continue; }
@@ -64,7 +65,7 @@ Meter meter_in(const Column& reading, const Column& time, const Sheet& sheet) {
 /// A month without a day counts as its end.
 double middle_of(Date first, Date last) {
   namespace chrono = std::chrono;
-  if (first % 100 == 0 || last % 100 == 0) { return last; }
+  if (first == last || first % 100 == 0 || last % 100 == 0) { return last; }
   const auto day_of = [](Date it) {
     return chrono::sys_days(chrono::year(static_cast<int>(it / 10000)) /
                             chrono::month(it / 100 % 100) / chrono::day(it % 100));
@@ -90,20 +91,23 @@ void add_meters(Sheet& sheet, std::size_t time) {
     use.sql = "\"increase of " + reading.sql.substr(1);
     std::ranges::fill(use.cells, 0U);
     Column periods = dates;
-    for (const auto& [row, before] : meter.previous) {
+    std::string period;
+    for (std::uint32_t row = 0; row < meter.previous.size(); ++row) {
+      const std::uint32_t before = meter.previous[row];
+      if (before == Meter::kFirst) { continue; }
       use.set(row, std::max(reading.value(row) - reading.value(before), 0.0), "");
       periods.set(
           row,
           middle_of(static_cast<Date>(dates.value(before)), static_cast<Date>(dates.value(row))),
-          dates.text(before) + " – " + dates.text(row));
+          period.assign(dates.text(before)).append(" – ").append(dates.text(row)));
     }
     meter.time = time;
     sheet.columns[i].use = meter.use = sheet.columns.size();
     use.meter = std::make_shared<const Meter>(std::move(meter));
     sheet.columns.push_back(std::move(use));
     if (periods.kind != Column::Kind::Day) { continue; }
-    sheet.columns.insert(sheet.columns.end(),
-                         {periods, part_of_date(periods, true), part_of_date(periods, false)});
+    sheet.columns.push_back(std::move(periods));
+    add_parts_of_date(sheet, sheet.columns.size() - 1);
   }
 }
 

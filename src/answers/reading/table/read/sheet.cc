@@ -14,7 +14,6 @@
 namespace murmur::table {
 namespace {
 
-constexpr std::size_t kCellsInStep = 30'000;
 constexpr std::size_t kColumnNameBytesMax = 60;
 
 /// Returns the cells of a row. Markdown's tables may begin with a bar that begins no cell.
@@ -59,9 +58,9 @@ std::vector<std::string> column_names(const document::Source& source,
 /// Lets a query treat the names of months like dates.
 Column numbers_of_months(const Column& names) {
   Column date = names;
-  date.keys.clear();
+  date.keys = {};
   std::ranges::transform(names.keys, date.values.begin(),
-                         [](const std::string& it) { return 100.0 * document::month_named(it); });
+                         [](std::string_view it) { return 100.0 * document::month_named(it); });
   return part_of_date(date, false);
 }
 
@@ -94,10 +93,20 @@ Column part_of_date(const Column& date, bool is_year) {
   part.name = is_year ? say("table_year", date.name) : say("table_month", date.name);
   part.sql = (is_year ? "YEAR(" : "MONTH(") + date.sql + ")";
   part.kind = Column::Kind::Number;
-  for (double& value : part.values) {
-    value = is_year ? std::floor(value / 10000) : std::fmod(std::floor(value / 100), 100);
-    if (value == 0) { value = kUnread; }
+  part.texts = {};
+  part.values = std::vector<double>();
+  std::map<double, std::uint32_t> known;  // the index of each year or month
+  std::vector<std::uint32_t> indexes;
+  for (std::size_t text = 0; text < date.texts.size(); ++text) {
+    const auto day = static_cast<Date>(std::fmax(date.values[text], 0));
+    const double value = is_year ? day / 10000 : day / 100 % 100;
+    const auto next = static_cast<std::uint32_t>(part.values.size());
+    indexes.push_back(value == 0 ? next : known.try_emplace(value, next).first->second);
+    if (indexes.back() != next) { continue; }
+    part.values.push_back(value == 0 ? kUnread : value);
+    part.texts.push_back(date.texts[text]);
   }
+  for (std::uint32_t& cell : part.cells) { cell = indexes[cell]; }
   return part;
 }
 
@@ -128,10 +137,10 @@ void add_spending(Sheet& sheet) {
   }
 }
 
-void Column::set(std::size_t row, double value, std::string text) {
+void Column::set(std::size_t row, double value, std::string_view text) {
   cells[row] = static_cast<std::uint32_t>(texts.size());
   values.push_back(value);
-  texts.push_back(std::move(text));
+  texts.push_back(text);
 }
 
 std::string Column::line(std::size_t row) const { return folded(without_ditto(text(row))); }
@@ -148,6 +157,16 @@ const Column* Sheet::dates() const {
 const Column* Sheet::spending() const {
   const auto found = std::ranges::find_if(columns, &Column::is_spending);
   return found == columns.end() ? nullptr : &*found;
+}
+
+std::size_t Sheet::bytes() const {
+  std::size_t all = std::span(rows).size_bytes();
+  for (const Column& it : columns) {
+    all += sizeof(it) + it.texts.bytes() + it.keys.bytes() + std::span(it.values).size_bytes() +
+           (std::span(it.cells).size_bytes() * (it.meter ? 2 : 1));
+  }
+  for (const Sheet& other : others) { all += other.bytes(); }
+  return all;
 }
 
 int balance_order(const Column& column, const Sheet& sheet) {
@@ -229,7 +248,8 @@ Column calculated(const Column& first, char sign, const Column& second) {
     made.cells.push_back(is_empty ? 0 : static_cast<std::uint32_t>(made.values.size()));
     made.values.push_back(calculated(value(first), sign, value(second)));
     made.texts.push_back(std::isnan(made.values.back())
-                             ? first.text(row) + " " + sign + " " + second.text(row)
+                             ? std::string(first.text(row)) + " " + sign + " " +
+                                   std::string(second.text(row))
                              : "");
   }
   return made;
@@ -292,132 +312,194 @@ std::vector<std::vector<Place>> tables_of(const document::Collection& collection
   return groups;
 }
 
-SheetReader::SheetReader(std::span<const document::Named> files, std::vector<Place> places)
-    : files_(files),
-      places_(std::move(places)) {
-  const Place& first = places_.front();
-  std::vector<std::string> names = column_names(files_[first.file].document->source, *first.table);
-  names_ = names;
-  if (std::ranges::any_of(places_, [&](const Place& it) { return it.name != first.name; })) {
-    names.emplace_back("sheet");
-  }
-  std::set<std::string> taken;
-  for (const std::string& given : names) {
-    const std::string number = std::to_string(sheet_.columns.size() + 1);
-    std::string name(trimmed(utf8_prefix(given, kColumnNameBytesMax)));
-    std::erase(name, '"');
-    if (name.empty()) { name = "column " + number; }
-    while (!taken.insert(name).second) { name += " " + number; }
-    sheet_.columns.push_back({.name = name, .sql = '"' + name + '"'});
-  }
-  known_.resize(names.size(), {{"\t", 0}});
-  if (first.table->separator == ';') { sheet_.mark = ','; }
-}
+namespace {
 
-void SheetReader::add_row(const Place& place, document::Span span, std::string_view values) {
-  const document::Source& source = files_[place.file].document->source;
-  std::vector<std::string> cells = cells_at(source, *place.table, span);
-  while (!cells.empty() && cells.back().empty()) { cells.pop_back(); }
-  if (cells.empty() || document::is_table_rule(span.in(source.text))) { return; }
-  // In a row with too many cells, nobody knows which stands under which name.
-  if (cells.size() > names_.size()) {
-    if (sheet_.broken++ == 0) {
-      sheet_.first_broken = folded(utf8_prefix(span.in(source.text), kColumnNameBytesMax));
-    }
-    return;
-  }
-  cells.resize(names_.size());
-  if (cells == names_) { return; }  // the header of a further page
-  cells.push_back(place.name);
-  sheet_.rows.push_back(
-      {place.file, span, place_, std::ranges::binary_search(source.hidden, span.begin)});
-  for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
-    Column& column = sheet_.columns[i];
-    if (span.end - span.begin > document::kRowBytesMax &&
-        cells[i].starts_with(column.name + ": ")) {
-      cells[i].erase(0, column.name.size() + 2);
-    }
-    const std::string stored(take_before(values, "\t"));
-    const auto [text, is_new] = known_[i].try_emplace(
-        stored + "\t" + cells[i], static_cast<std::uint32_t>(column.texts.size()));
-    if (is_new) {
-      column.texts.push_back(std::move(cells[i]));
+/// Finds a cell among the texts of a column, or adds it.
+class TextIndex {
+ public:
+  std::uint32_t operator()(Column& column, std::string_view text, std::string_view stored) {
+    if (text.empty() && stored.empty()) { return 0; }
+    if (2 * column.texts.size() > slots_.size()) { grow(); }
+    const std::hash<std::string_view> hash_of;
+    const auto hash =
+        static_cast<std::uint32_t>(hash_of(text) + (stored.empty() ? 0 : 3 * hash_of(stored)));
+    Slot& slot = find(hash, [&](std::uint32_t it) {
+      return column.texts[it] == text && column.stored[it] == stored;
+    });
+    if (slot.text == 0) {
+      slot = {hash, static_cast<std::uint32_t>(column.texts.size())};
+      column.texts.push_back(text);
       column.stored.push_back(stored);
     }
-    column.cells.push_back(text->second);
+    return slot.text;
   }
-}
 
-void SheetReader::read_rows() {
-  for (std::size_t cells = 0; place_ < places_.size(); ++place_, byte_ = 0) {
-    const Place& place = places_[place_];
+ private:
+  struct Slot {
+    std::uint32_t hash = 0;
+    std::uint32_t text = 0;  // 0: it is free
+  };
+
+  Slot& find(std::uint32_t hash, const auto& is_it) {
+    for (std::size_t at = hash;; ++at) {
+      Slot& slot = slots_[at & (slots_.size() - 1)];
+      if (slot.text == 0 || (slot.hash == hash && is_it(slot.text))) { return slot; }
+    }
+  }
+
+  void grow() {
+    for (const Slot it : std::exchange(slots_, std::vector<Slot>(2 * slots_.size()))) {
+      if (it.text != 0) {
+        find(it.hash, [](auto) { return false; }) = it;
+      }
+    }
+  }
+
+  std::vector<Slot> slots_ = std::vector<Slot>(16);
+};
+
+/// Fills a sheet with the cells of some tables, as texts.
+class RowReader {
+ public:
+  RowReader(std::span<const document::Named> files, std::span<const Place> places)
+      : files_(files),
+        places_(places),
+        names_(column_names(files[places[0].file].document->source, *places[0].table)) {
+    std::vector<std::string> names = names_;
+    if (std::ranges::any_of(places, [&](const Place& it) { return it.name != places[0].name; })) {
+      names.emplace_back("sheet");
+    }
+    std::set<std::string> taken;
+    for (const std::string& given : names) {
+      const std::string number = std::to_string(sheet_.columns.size() + 1);
+      std::string name(trimmed(utf8_prefix(given, kColumnNameBytesMax)));
+      std::erase(name, '"');
+      if (name.empty()) { name = "column " + number; }
+      while (!taken.insert(name).second) { name += " " + number; }
+      sheet_.columns.push_back({.name = name, .sql = '"' + name + '"'});
+    }
+    indexes_.resize(names.size());
+    if (places[0].table->separator == ';') { sheet_.mark = ','; }
+  }
+
+  Sheet read() && {
+    for (std::uint32_t place = 0; place < places_.size(); ++place) { add_rows(place); }
+    std::erase_if(sheet_.columns, [](const Column& it) { return it.texts.size() == 1; });
+    return std::move(sheet_);
+  }
+
+ private:
+  void add_rows(std::uint32_t index) {
+    const Place& place = places_[index];
     const document::Document& document = *files_[place.file].document;
-    byte_ = std::max(
-        {byte_, place.table->rows.begin,
-         document::line_start(document.source.text, document.passages.front().span.begin)});
-    const std::uint32_t end = std::min(place.table->rows.end, document.passages.back().span.end);
-    std::vector<std::string_view>& values = values_[place.file];
-    for (std::string_view rest = document.source.values;
-         values.size() < document.source.rows.size();) {
-      values.push_back(take_before(rest, "\n"));
+    const document::Source& source = document.source;
+    if (index == 0 || places_[index - 1].file != place.file) {
+      values_ = source.values;
+      valued_ = source.rows.data();
     }
-    for (const document::Span& row : rows_within(document.source, {byte_, end})) {
-      byte_ = row.begin;
-      if (cells > kCellsInStep) { return; }
-      cells += names_.size();
-      add_row(place, row, values[static_cast<std::size_t>(&row - document.source.rows.data())]);
+    const std::uint32_t first = document.passages.front().span.begin;
+    const document::Span read{
+        std::max(place.table->rows.begin, document::line_start(source.text, first)),
+        std::min(place.table->rows.end, document.passages.back().span.end)};
+    for (const document::Span& row : rows_within(source, read)) {
+      std::string_view values;
+      for (; valued_ <= &row; ++valued_) { values = take_before(values_, "\n"); }
+      split(source, *place.table, row);
+      if (!is_record(row.in(source.text))) { continue; }
+      sheet_.rows.push_back({static_cast<std::uint32_t>(place.file), row, index,
+                             std::ranges::binary_search(source.hidden, row.begin)});
+      cells_.emplace_back(place.name);
+      add_cells(values, row.end - row.begin > document::kRowBytesMax);
     }
   }
-  known_.clear();
-  std::erase_if(sheet_.columns, [](const Column& it) { return it.texts.size() == 1; });
-  find_decimal_mark(sheet_);
-  untyped_ = sheet_;
-}
 
-bool SheetReader::finish() {
-  make_records(sheet_, choices_);
-  const std::size_t count = sheet_.columns.size();
-  for (std::size_t i = 0; i < count; ++i) { sheet_.columns[i].origin = i; }
+  /// Sets `cells_`. Most rows have no escapes, and need no copy.
+  void split(const document::Source& source, const document::Table& table, document::Span row) {
+    std::string_view text = row.in(source.text);
+    const auto separator = static_cast<char>(table.separator);
+    cells_.clear();
+    if (text.starts_with('|') || text.contains(separator == '|' ? '\\' : '"')) {
+      unescaped_ = cells_at(source, table, row);
+      return cells_.assign(unescaped_.begin(), unescaped_.end());
+    }
+    while (!text.empty()) { cells_.push_back(trimmed(take_before(text, {&separator, 1}))); }
+  }
+
+  /// Gives a record a cell for each name.
+  bool is_record(std::string_view line) {
+    while (!cells_.empty() && cells_.back().empty()) { cells_.pop_back(); }
+    if (cells_.empty() || document::is_table_rule(line)) { return false; }
+    // In a row with too many cells, nobody knows which stands under which name.
+    if (cells_.size() > names_.size()) {
+      if (sheet_.broken++ == 0) {
+        sheet_.first_broken = folded(utf8_prefix(line, kColumnNameBytesMax));
+      }
+      return false;
+    }
+    cells_.resize(names_.size());
+    return !std::ranges::equal(cells_, names_);  // the header of a further page
+  }
+
+  void add_cells(std::string_view values, bool may_have_names) {
+    for (std::size_t i = 0; i < sheet_.columns.size(); ++i) {
+      Column& column = sheet_.columns[i];
+      if (may_have_names && cells_[i].starts_with(column.name + ": ")) {
+        cells_[i].remove_prefix(column.name.size() + 2);
+      }
+      column.cells.push_back(indexes_[i](column, cells_[i], take_before(values, "\t")));
+    }
+  }
+
+  std::span<const document::Named> files_;
+  std::span<const Place> places_;
+  std::vector<std::string> names_;          // in the header
+  std::vector<TextIndex> indexes_;          // of each column
+  std::string_view values_;                 // the rest of Source::values
+  const document::Span* valued_ = nullptr;  // the row with which that begins
+  std::vector<std::string_view> cells_;
+  std::vector<std::string> unescaped_;
+  Sheet sheet_;
+};
+
+/// Returns one way to read the texts of a sheet.
+Sheet reading_of(Sheet sheet, Choices& choices) {
+  for (Column& column : sheet.columns) { find_kind(column, sheet, choices); }
+  make_records(sheet, choices);
+  const std::size_t count = sheet.columns.size();
+  for (std::size_t i = 0; i < count; ++i) { sheet.columns[i].origin = i; }
   for (std::size_t i = 0; i < count; ++i) {
-    const Column& column = sheet_.columns[i];
+    const Column& column = sheet.columns[i];
     if (column.kind == Column::Kind::Number || column.values.size() < 2) { continue; }
     if (column.kind == Column::Kind::Text) {
-      sheet_.columns.push_back(numbers_of_months(column));
+      sheet.columns.push_back(numbers_of_months(column));
     } else {
-      sheet_.columns.insert(sheet_.columns.end(),
-                            {part_of_date(column, true), part_of_date(column, false)});
+      add_parts_of_date(sheet, i);
     }
-    add_meters(sheet_, i);
+    add_meters(sheet, i);
   }
-  add_spending(sheet_);
-  if (result_) {
-    result_->others.push_back(std::move(sheet_));
-  } else {
-    result_ = std::move(sheet_);
-    doubts_ = std::move(choices_.met);
-  }
-  if (doubts_.empty()) { return true; }
-  auto doubt = doubts_.extract(doubts_.begin());
-  choices_ = {.flipped = doubt.key()};
-  sheet_ = untyped_;
-  sheet_.guesses = std::move(doubt.mapped());
-  typed_ = 0;
-  return false;
+  add_spending(sheet);
+  return sheet;
 }
 
-bool SheetReader::step() {
-  if (place_ < places_.size()) {
-    read_rows();
-  } else if (typed_ < sheet_.columns.size()) {
-    const std::size_t rows = std::max<std::size_t>(sheet_.rows.size(), 1);
-    for (std::size_t cells = 0; cells < kCellsInStep && typed_ < sheet_.columns.size();
-         cells += rows) {
-      find_kind(sheet_.columns[typed_++], sheet_, choices_);
-    }
-  } else {
-    return finish();
+}  // namespace
+
+void add_parts_of_date(Sheet& sheet, std::size_t date) {
+  for (const bool is_year : {true, false}) {
+    sheet.columns.push_back(part_of_date(sheet.columns[date], is_year));
   }
-  return false;
+}
+
+Sheet read_sheet(std::span<const document::Named> files, std::span<const Place> places) {
+  Sheet untyped = RowReader(files, places).read();
+  find_decimal_mark(untyped);
+  Choices likeliest;
+  Sheet sheet = reading_of(untyped, likeliest);
+  for (auto& [doubt, guesses] : likeliest.met) {
+    Choices choices{.flipped = doubt};
+    sheet.others.push_back(reading_of(untyped, choices));
+    sheet.others.back().guesses = std::move(guesses);
+  }
+  return sheet;
 }
 
 }  // namespace murmur::table

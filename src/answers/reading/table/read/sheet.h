@@ -12,6 +12,7 @@
 
 #include "answers/language/document.h"
 #include "answers/reading/table/read/cells.h"
+#include "answers/reading/table/read/texts.h"
 #include "base/say.h"
 
 namespace murmur::table {
@@ -49,7 +50,8 @@ struct Choices {
 };
 
 struct Meter {
-  std::map<std::uint32_t, std::uint32_t> previous;  ///< for a row, that of the reading before it
+  static constexpr std::uint32_t kFirst = UINT32_MAX;
+  std::vector<std::uint32_t> previous;  ///< for each row, that of the reading before it, or kFirst
   std::vector<std::uint32_t> falls;                 ///< the rows that are below that one
   std::size_t time = 0;                             ///< a column, as is the next
   std::size_t use = 0;
@@ -68,8 +70,8 @@ struct Column {
   Sentence name;
   std::string sql;  ///< as a query names it: "price" with its quotes, or YEAR("date")
   Kind kind = Kind::Text;
-  std::vector<std::string> texts{""};
-  std::vector<std::string> keys = {};  ///< of a Text column: the comparable() form of each text
+  Texts texts{""};
+  Texts keys = {};  ///< of a Text column: the comparable() form of each text
   /// For each text; NaN if it cannot be read. A Text column has them only to sort months.
   std::vector<double> values = {};
   std::vector<std::uint32_t> cells = {};  ///< for each row, an index into `texts`; 0: empty
@@ -88,19 +90,19 @@ struct Column {
   std::shared_ptr<const Meter> meter = {};   ///< if it is derived from such steps
   bool is_meter = false;                     ///< a model says so too
   std::optional<Per> per = {};
-  std::set<std::string> debits = {};    ///< the keys that mean money out
-  std::set<std::string> failed = {};    ///< the keys that mean "not carried out"
-  std::vector<std::string> stored{""};  ///< as in Source::values, until it has a kind
+  std::set<std::string, std::less<>> debits = {};  ///< the keys that mean money out
+  std::set<std::string, std::less<>> failed = {};  ///< the keys that mean "not carried out"
+  Texts stored{""};                                ///< as in Source::values, until it has a kind
 
   /// Returns `sql` without quotes and spaces, as models write it by themselves.
   [[nodiscard]] std::string bare_sql() const;
 
   [[nodiscard]] double value(std::size_t row) const { return values[cells[row]]; }
-  [[nodiscard]] const std::string& text(std::size_t row) const { return texts[cells[row]]; }
+  [[nodiscard]] std::string_view text(std::size_t row) const { return texts[cells[row]]; }
   /// Returns a cell in one line.
   [[nodiscard]] std::string line(std::size_t row) const;
   [[nodiscard]] bool has_negative() const;
-  void set(std::size_t row, double value, std::string text);
+  void set(std::size_t row, double value, std::string_view text);
   /// Returns whether its texts come often enough to sort rows into kinds.
   [[nodiscard]] bool repeats() const { return 4 * (texts.size() - 1) <= 3 * cells.size(); }
   /// Returns a number as the column writes its own, with at least so many decimals.
@@ -117,9 +119,9 @@ struct Place {
 /// Tables with equal headers, as one table with typed columns.
 struct Sheet {
   struct Row {
-    std::size_t file = 0;
+    std::uint32_t file = 0;
     document::Span span;
-    std::size_t place = 0;
+    std::uint32_t place = 0;
     bool is_hidden = false;
     bool is_copy = false;    ///< another file has it, and agrees in all rows of their common dates
     bool is_repeat = false;  ///< an earlier row is equal, perhaps by chance
@@ -143,6 +145,8 @@ struct Sheet {
   /// Return the first column of dates, and that of spending; or null.
   [[nodiscard]] const Column* dates() const;
   [[nodiscard]] const Column* spending() const;
+  /// Returns at least about the memory that it takes.
+  [[nodiscard]] std::size_t bytes() const;
 };
 
 [[nodiscard]] bool is_money(const Amount& style);
@@ -166,36 +170,8 @@ void add_spending(Sheet& sheet);
 /// together.
 [[nodiscard]] std::vector<std::vector<Place>> tables_of(const document::Collection& collection);
 
-/// Makes a sheet in steps, so that its caller can pause.
-class SheetReader {
- public:
-  /// The files must outlive it. Requires a place.
-  SheetReader(std::span<const document::Named> files, std::vector<Place> places);
-
-  /// Does some milliseconds of work. Returns true, and must not be called again, once the sheet is
-  /// complete.
-  bool step();
-  [[nodiscard]] Sheet& sheet() { return *result_; }
-
- private:
-  void read_rows();
-  void add_row(const Place& place, document::Span span, std::string_view values);
-  /// Ends one reading, and returns whether it was the last.
-  bool finish();
-
-  std::span<const document::Named> files_;
-  std::vector<Place> places_;
-  std::size_t place_ = 0;
-  std::uint32_t byte_ = 0;                                       // in the file of that place
-  std::vector<std::string> names_;                               // in the header
-  std::map<std::size_t, std::vector<std::string_view>> values_;  // of each file, by rows
-  std::size_t typed_ = 0;                                        // columns
-  std::vector<std::map<std::string, std::uint32_t>> known_;      // the texts of each column
-  Sheet untyped_;
-  Sheet sheet_;  // the reading that is being made
-  Choices choices_;
-  std::map<Doubt, Guesses> doubts_;  // whose readings are still to be made
-  std::optional<Sheet> result_;
-};
+/// Requires a place. Takes about a tenth of a second for 100,000 rows.
+[[nodiscard]] Sheet read_sheet(std::span<const document::Named> files,
+                               std::span<const Place> places);
 
 }  // namespace murmur::table

@@ -4,7 +4,7 @@
 
 #include "answers/reading/table/read/sheet.h"
 
-// The steps by which SheetReader makes cells into a sheet.
+// The steps by which read_sheet() makes cells into a sheet.
 
 namespace murmur::table {
 
@@ -33,6 +33,9 @@ void make_records(Sheet& sheet, Choices& choices);
 
 /// Makes unsigned amounts negative where Column::debits, a known word or a balance says so.
 void apply_signs(Column& side, Sheet& sheet);
+
+/// Adds columns with the year and the month of the column `date`.
+void add_parts_of_date(Sheet& sheet, std::size_t date);
 
 /// Gives each column whose numbers rise with the column `time` another one: the use since the same
 /// meter's previous reading.

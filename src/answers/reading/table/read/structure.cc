@@ -86,11 +86,13 @@ std::vector<Column*> amounts_beside(const Column& side, Sheet& sheet) {
 bool has_units(const Column& column) {
   if (column.kind != Column::Kind::Text || column.texts.size() < 2) { return false; }
   const std::string name = document::comparable(column.name);
-  const auto is_side = [&](const std::string& key) {
-    return name.starts_with(key) || name.find("/" + key) != name.npos ||
-           name.find("/ " + key) != name.npos;
+  const auto is_side = [&](std::string_view it) {
+    const std::string key(it);
+    return name.starts_with(key) || name.contains("/" + key) || name.contains("/ " + key);
   };
-  return 2 * std::ranges::count_if(column.texts, names_currency) >= std::ssize(column.texts) ||
+  constexpr std::size_t kUnitsMax = 1000;  // the world has fewer than 200 currencies
+  return (column.texts.size() < kUnitsMax &&
+          2 * std::ranges::count_if(column.texts, names_currency) >= std::ssize(column.texts)) ||
          (column.keys.size() == 3 && name.find('/') != name.npos && debits_in(column).empty() &&
           std::ranges::all_of(column.keys, is_side));
 }
@@ -144,7 +146,7 @@ std::vector<const Column*> filled_at(const Sheet& sheet, std::size_t row) {
 std::string row_in_short(const Sheet& sheet, std::size_t row) {
   std::string text;
   for (const Column* column : filled_at(sheet, row)) {
-    text += (text.empty() ? "" : ", ") + column->text(row);
+    text.append(text.empty() ? "" : ", ") += column->text(row);
   }
   return folded(utf8_prefix(text, 60));
 }
@@ -165,8 +167,8 @@ std::size_t words_of_entries(const Column& names, std::span<const std::size_t> l
 bool has_replies(const Column& column) {
   constexpr std::size_t kRepliesMax = 8;
   return column.keys.size() <= kRepliesMax &&
-         std::ranges::any_of(
-             column.keys, [](const std::string& it) { return moa::as_yes_or_no(it).has_value(); });
+         std::ranges::any_of(column.keys,
+                             [](std::string_view it) { return moa::as_yes_or_no(it).has_value(); });
 }
 
 /// Marks the rows that have only a text, among rows that have much more. If they begin at the top,
@@ -178,15 +180,22 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
   bool are_dated = true;
   for (std::size_t row = 0; row < roles.size(); ++row) {
     if (roles[row].total >= Belief::Probably) { continue; }
-    const std::vector<const Column*> filled = filled_at(sheet, row);
-    if (filled.size() == 1 &&
-        (filled[0]->kind == Column::Kind::Text || std::isnan(filled[0]->value(row)))) {
+    std::size_t filled = 0;
+    bool has_value = false;
+    bool has_date = false;
+    for (const Column& it : sheet.columns) {
+      if (it.cells[row] == 0) { continue; }
+      ++filled;
+      has_value = has_value || (it.kind != Column::Kind::Text && !std::isnan(it.value(row)));
+      has_date = has_date || it.kind == Column::Kind::Day;
+    }
+    if (filled == 1 && !has_value) {
       lone.push_back(row);
       continue;
     }
     first = std::min(first, row);
-    fewest = std::min(fewest, filled.size());
-    are_dated = are_dated && std::ranges::count(filled, Column::Kind::Day, &Column::kind) > 0;
+    fewest = std::min(fewest, filled);
+    are_dated = are_dated && has_date;
   }
   const bool are_headings = lone.size() > 1 && lone[0] < first;
   if (2 * lone.size() >= roles.size() || (!are_headings && !are_dated && fewest <= 2)) { return; }
@@ -195,7 +204,7 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
       words > 0 && (!are_headings || std::ranges::any_of(sheet.columns, has_replies));
   for (const std::size_t row : lone) {
     // A guest who has not replied has only a name.
-    const std::string& text = sheet.columns[0].text(row);
+    const std::string_view text = sheet.columns[0].text(row);
     const std::size_t own = document::atoms_in(text).size();
     if (may_be_entries && own > 0 && own <= words + 1 && text.find_first_of(":*") == text.npos) {
       if (are_headings) { roles[row].label = Belief::Perhaps; }
@@ -209,12 +218,13 @@ void mark_lone_texts(const Sheet& sheet, std::vector<Role>& roles) {
 /// Also removes the texts that no row has any more, so that no question seems to name them.
 void keep_rows(Column& column, const std::vector<std::size_t>& rows) {
   Column kept;
-  kept.texts.clear();
+  kept.texts = {};
+  kept.cells.reserve(rows.size());
   std::vector<std::uint32_t> places(column.texts.size());
   const auto keep_text = [&](std::uint32_t text) {
     places[text] = static_cast<std::uint32_t>(kept.texts.size());
-    kept.texts.push_back(std::move(column.texts[text]));
-    if (!column.keys.empty()) { kept.keys.push_back(std::move(column.keys[text])); }
+    kept.texts.push_back(column.texts[text]);
+    if (!column.keys.empty()) { kept.keys.push_back(column.keys[text]); }
     if (!column.values.empty()) { kept.values.push_back(column.values[text]); }
   };
   keep_text(0);
@@ -223,8 +233,8 @@ void keep_rows(Column& column, const std::vector<std::size_t>& rows) {
     if (text != 0 && places[text] == 0) { keep_text(text); }
     kept.cells.push_back(places[text]);
   }
-  column.texts.swap(kept.texts);
-  column.keys.swap(kept.keys);
+  column.texts = std::move(kept.texts);
+  column.keys = std::move(kept.keys);
   column.values.swap(kept.values);
   column.cells.swap(kept.cells);
 }
@@ -337,34 +347,46 @@ void order_months(Column& column) {
 void mark_equal_rows(Sheet& sheet) {
   const Column* const dates = sheet.dates();
   if (dates == nullptr) { return; }
-  using Dated = std::multimap<std::pair<double, std::uint64_t>, Sheet::Row*>;  // by date and hash
-  std::map<std::size_t, Dated> files;
-  std::set<std::uint64_t> seen;
-  for (std::size_t row = 0; row < sheet.rows.size(); ++row) {
-    if (std::isnan(dates->value(row))) { continue; }
-    TraceHash hash;
-    for (const Column& it : sheet.columns) {  // a date's value lacks its time
-      const bool is_plain =
-          it.kind != Column::Kind::Text && it.text(row).find(':') == std::string::npos;
-      if (it.name == "sheet") { continue; }
-      hash.add(is_plain ? std::bit_cast<std::uint64_t>(it.value(row)) : it.cells[row]);
+  struct Key {
+    double date = 0;
+    std::uint64_t hash = 0;
+    auto operator<=>(const Key&) const = default;
+  };
+  using Dated = std::pair<Key, std::uint32_t>;  // and its row
+  std::vector<TraceHash> hashes(sheet.rows.size());
+  for (const Column& it : sheet.columns) {
+    if (it.name == "sheet") { continue; }
+    for (std::size_t row = 0; row < hashes.size(); ++row) {  // a date's value lacks its time
+      const bool is_plain = it.kind != Column::Kind::Text && !it.text(row).contains(':');
+      hashes[row].add(is_plain ? std::bit_cast<std::uint64_t>(it.value(row)) : it.cells[row]);
     }
-    sheet.rows[row].is_repeat = !seen.insert(hash.value()).second;
-    files[sheet.rows[row].file].emplace(std::pair(dates->value(row), hash.value()),
-                                        &sheet.rows[row]);
   }
-  const auto within = [](const Dated& rows, const Dated& other) {
-    return std::vector(rows.lower_bound({other.begin()->first.first, 0}),
-                       rows.upper_bound({other.rbegin()->first.first, UINT64_MAX}));
+  std::vector<Dated> all;
+  for (std::uint32_t row = 0; row < hashes.size(); ++row) {
+    if (!std::isnan(dates->value(row))) {
+      all.push_back({{dates->value(row), hashes[row].value()}, row});
+    }
+  }
+  std::ranges::sort(all);
+  for (std::size_t i = 1; i < all.size(); ++i) {
+    sheet.rows[all[i].second].is_repeat = all[i].first == all[i - 1].first;
+  }
+  if (all.empty() || sheet.rows.front().file == sheet.rows.back().file) { return; }
+  std::map<std::size_t, std::vector<Dated>> files;
+  for (const Dated& it : all) { files[sheet.rows[it.second].file].push_back(it); }
+  const auto within = [](const std::vector<Dated>& rows, const std::vector<Dated>& other) {
+    const auto date_of = [](const Dated& it) { return it.first.date; };
+    return std::span(std::ranges::lower_bound(rows, date_of(other.front()), {}, date_of),
+                     std::ranges::upper_bound(rows, date_of(other.back()), {}, date_of));
   };
   for (auto later = files.begin(); later != files.end(); ++later) {
     for (auto it = files.begin(); it != later; ++it) {
       const auto common = within(later->second, it->second);
-      constexpr auto kKey = &Dated::value_type::first;
+      constexpr auto kKey = &Dated::first;
       if (!std::ranges::equal(common, within(it->second, later->second), {}, kKey, kKey)) {
         continue;
       }
-      for (const auto& row : common) { row.second->is_copy = true; }
+      for (const Dated& row : common) { sheet.rows[row.second].is_copy = true; }
     }
   }
 }
@@ -397,7 +419,7 @@ void apply_signs(Column& side, Sheet& sheet) {
   if (debits.empty() || has_only_debits || amount->has_negative()) { return; }
   std::string names;
   for (const std::uint32_t text : debits) {
-    side.debits.insert(side.keys[text]);
+    side.debits.emplace(side.keys[text]);
     names.append(names.empty() ? "" : ", ") += side.texts[text];
   }
   amount->guess = say("table_signs_guessed", names, side.name);

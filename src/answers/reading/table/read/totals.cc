@@ -1,6 +1,7 @@
 // Finds the rows that add up others.
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cmath>
 #include <functional>
 #include <set>
@@ -31,7 +32,20 @@ bool names_total(std::string_view key) {
        "итого",         "всего",     "合计",     "合計",   "总计",    "總計",       "小计",
        "小計",          "합계",      "average",  "mean",   "avg",     "mittelwert", "durchschnitt",
        "moyenne",       "promedio",  "平均",     "平均值", "minimum", "maximum"});
-  return std::ranges::any_of(kWords, [&](auto word) { return key.find(word) != key.npos; }) &&
+  // Most texts lack the first three bytes of every word, which one pass over them shows.
+  const auto slot = [](std::string_view text, std::size_t at) {
+    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[at + i]) % 32U; };
+    return (byte(0) << 10U) | (byte(1) << 5U) | byte(2);
+  };
+  static const auto kStarts = [&] {
+    std::bitset<1U << 15U> starts;
+    for (const std::string_view word : kWords) { starts.set(slot(word, 0)); }
+    return starts;
+  }();
+  std::size_t at = 0;
+  while (at + 2 < key.size() && !kStarts[slot(key, at)]) { ++at; }
+  return at + 2 < key.size() &&
+         std::ranges::any_of(kWords, [&](auto word) { return key.contains(word); }) &&
          std::ranges::any_of(document::words_in(key), [&](document::Span word) {
            return std::ranges::count(kWords, word.in(key)) > 0;
          });
@@ -333,13 +347,13 @@ class RoleFinder {
     const std::size_t other = roles_.back().total >= Belief::Probably ? 0 : roles_.size() - 1;
     const bool is_dated = looks_[roles_.size() - 1 - other].has_date;
     if (!looks_[other].has_number || (looks_[other].has_date && !is_dated)) { return; }
-    const auto are_alike = [](const std::string& a, const std::string& b) {
+    const auto are_alike = [](std::string_view a, std::string_view b) {
       return std::ranges::mismatch(a, b).in1 - a.begin() >= kSharedBytes ||
              std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first - a.rbegin() >=
                  kSharedBytes;
     };
     for (const Column& column : sheet_.columns) {
-      const std::string& last = column.text(roles_.size() - 1);
+      const std::string_view last = column.text(roles_.size() - 1);
       if (column.kind == Column::Kind::Text && are_alike(column.text(0), last) &&
           !are_alike(column.text(1), last)) {
         mark(other, Belief::Probably);

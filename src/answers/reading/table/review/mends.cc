@@ -288,7 +288,7 @@ Verdict subtract_refunds(const Case& it) {
     }
     for (std::size_t text = 1; text < column.keys.size(); ++text) {
       if (!is_paid[text] && !column.failed.contains(column.keys[text])) {
-        list.push_back({&column, Condition::Test::Is, column.texts[text]});
+        list.push_back({&column, Condition::Test::Is, std::string(column.texts[text])});
       }
     }
   }

@@ -91,7 +91,7 @@ std::string column_line(const Column& column, std::size_t texts_max) {
   const bool is_long = column.texts.size() - 1 > texts_max;
   std::string list;
   for (std::size_t i = 1; i < (is_long ? kShownValues / 2 : column.texts.size()); ++i) {
-    if (&*std::ranges::find(column.keys, column.keys[i]) != &column.keys[i]) { continue; }
+    if (std::ranges::find(column.keys, column.keys[i]).index != i) { continue; }
     list += (list.empty() ? "'" : ", '") +
             folded(utf8_prefix(without_ditto(column.texts[i]), kShownValueBytes)) + "'";
   }

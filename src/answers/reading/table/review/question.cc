@@ -76,11 +76,11 @@ void find_mentions(Question& question) {
     most += kMentionsMax;
     for (std::size_t text = 1; text < column.keys.size() && question.mentions.size() < most;
          ++text) {
-      const std::string& key = column.keys[text];
+      const std::string_view key = column.keys[text];
       if (key.empty() || key.size() > kValueBytesMax) { continue; }
       if (stands_in(key, question.key)) {
         // A short value, such as "A" or "no", may be an ordinary word of the question.
-        const std::string& written = column.texts[text];
+        const std::string_view written = column.texts[text];
         const bool is_kind = key.size() == 3 && column.repeats() && !moa::as_yes_or_no(key) &&
                              !document::is_frequent(key, document::language_of(question.text));
         const bool is_clear =
@@ -132,7 +132,7 @@ std::vector<Question::Kept> values_of(const Question& question) {
   using enum Condition::Test;
   std::vector<Question::Kept> values;
   for (const Question::Mention& it : question.mentions) {
-    const std::string& cell = it.column->texts[it.text];
+    const std::string cell(it.column->texts[it.text]);
     if (it.is_required) { values.push_back({cell, {it.column, Is, cell}}); }
   }
   for (const Question::Part& it : question.parts) {

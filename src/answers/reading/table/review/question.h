@@ -41,7 +41,7 @@ struct Question {
     std::size_t text = 0;
     bool is_required = false;  ///< it is neither a word of chance, nor only in earlier turns
 
-    [[nodiscard]] const std::string& key() const { return column->keys[text]; }
+    [[nodiscard]] std::string key() const { return std::string(column->keys[text]); }
     [[nodiscard]] bool is_one_row() const;
   };
 

@@ -33,7 +33,7 @@ constexpr std::array kRules{
 Verdict without_query(const ParsedQuery& parsed, const Question& question) {
   const Sheet& sheet = *question.sheet;
   if (const Column* const column = parsed.unfit) {
-    const auto odd = std::ranges::find_if(column->texts, [&](const std::string& it) {
+    const auto odd = std::ranges::find_if(column->texts, [&](std::string_view it) {
       return !it.empty() && !amount_in(it, sheet.mark) && !date_in(it, true);
     });
     const std::string cell =

@@ -264,7 +264,7 @@ Verdict period_of_use(const Case& it) {
     const Meter& meter = *it.sheet.columns[*reading.use].meter;
     const Column& time = it.sheet.columns[meter.time];
     auto ends = std::ranges::minmax(rows, {}, [&](auto row) { return time.value(row); });
-    if (item.column->meter && meter.previous.contains(ends.min)) {
+    if (item.column->meter && meter.previous[ends.min] != Meter::kFirst) {
       ends.min = meter.previous.at(ends.min);
       made.notes.push_back(say("table_use_period", time.text(ends.min), time.text(ends.max)));
     }

@@ -298,7 +298,7 @@ Verdict unused_value(const Case& it) {
   Verdict made;
   for (const Question::Mention& mention : unused_cells(it, used, names)) {
     const Column& column = *mention.column;
-    const std::string& cell = column.texts[mention.text];
+    const std::string cell(column.texts[mention.text]);
     if (!may_be_chance(mention, it)) { return lacks(cell); }
     made.notes.push_back(say("table_word_unused", cell));
     if (std::ranges::any_of(it.outcome.rows,
@@ -391,9 +391,9 @@ Verdict longer_value(const Case& it) {
       const std::string key = list[0].key();
       if (list.size() > 1 || list[0].test != Condition::Test::Is) { continue; }
       const auto other = std::ranges::find_if(
-          column.keys, [&](const std::string& one) { return one != key && stands_in(key, one); });
+          column.keys, [&](std::string_view one) { return one != key && stands_in(key, one); });
       if (other == column.keys.end()) { continue; }
-      const std::string& text = column.texts[static_cast<std::size_t>(other - column.keys.begin())];
+      const std::string text(column.texts[other.index]);
       made.notes.push_back(say("table_word_unused", text));
     }
   }

@@ -105,14 +105,13 @@ TEST(TableOutcome, RandomQueriesOnCleanTablesGiveWhatSqliteGives) {
     const std::unique_ptr<sqlite3, decltype(&sqlite3_close)> base(opened, sqlite3_close);
     by_sqlite(opened, sql);
     const std::vector files{document::test::named("a.csv", document::test::table_of(csv))};
-    SheetReader reader(files, tables_of(document::Collection(files)).at(0));
-    while (!reader.step()) {}
+    const Sheet sheet = read_sheet(files, tables_of(document::Collection(files)).at(0));
     for (int round = 0; round < 100; ++round) {
       const std::string query = dice.query();
       SCOPED_TRACE("seed " + std::to_string(seed) + ": " + query);
-      const ParsedQuery parsed = parse_query(query, reader.sheet());
+      const ParsedQuery parsed = parse_query(query, sheet);
       ASSERT_TRUE(parsed.formula);
-      auto ours = outcome_of(*parsed.formula, reader.sheet()).lines;
+      auto ours = outcome_of(*parsed.formula, sheet).lines;
       Lines theirs = by_sqlite(opened, query);
       if (query.find("ORDER") == query.npos) {
         std::ranges::stable_sort(ours, {}, [](const auto& it) { return it[0].plain; });

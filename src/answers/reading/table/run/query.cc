@@ -235,7 +235,7 @@ class QueryParser {
   Column constant_column() {
     const double value = formula_.factors.emplace_back(number());
     Column made = column_of_numbers(plain_number(value, 6), sheet_);
-    made.texts.push_back(made.name);
+    made.texts.push_back(made.name.text());
     made.values.push_back(value);
     std::ranges::fill(made.cells, 1U);
     made.style = amount_in(made.name.text(), '.').value_or(Amount());

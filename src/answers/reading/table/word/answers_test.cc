@@ -16,9 +16,7 @@ constexpr const char* kOrders =
     "2 Apr 2024,USA,Chair,$0.10\n";
 
 Sheet sheet_from(const std::vector<document::Named>& files) {
-  SheetReader reader(files, tables_of(document::Collection(files)).at(0));
-  while (!reader.step()) {}
-  return reader.sheet();
+  return read_sheet(files, tables_of(document::Collection(files)).at(0));
 }
 
 /// Returns the fault, or the lines and then the notes; subtotals only if the question asks for

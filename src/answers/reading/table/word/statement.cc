@@ -215,7 +215,7 @@ bool Statement::gives_result(std::string_view reply) const {
   const auto spelled = moa::spelled_number(said, notation, moa::words_of(given));
   // "Ann owes more than Bob" is no sentence for the result "Bob".
   const std::string opening = said.substr(0, names_.empty() ? 0 : said.find(names_[0]));
-  const auto leads = [&](const std::string& it) {
+  const auto leads = [&](std::string_view it) {
     return it.size() > 1 && stands_in(it, opening) && std::ranges::count(names_, it) == 0;
   };
   if (!std::ranges::all_of(document::figures_in(said), is_given) ||

@@ -38,7 +38,7 @@ class Statement {
   std::string_view language_;
   std::vector<Outcome::Value> values_;   // that the sentence must have, in this order
   std::vector<std::string> names_;       // the comparable() texts of the result
-  std::span<const std::string> rivals_;  // all those of their column
+  Texts rivals_;                         // all those of their column
   std::string result_;
   std::string facts_;  // the result with the names of its columns
   std::string known_;  // the question, the headers and first rows
