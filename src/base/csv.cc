@@ -111,6 +111,20 @@ CsvRow CsvReader::next_row() {
   return row;
 }
 
+bool split_simple_row(std::string_view line, char separator, std::vector<std::string_view>& cells) {
+  cells.clear();
+  while (!line.empty()) {
+    const bool is_quoted = line[0] == '"';
+    const std::size_t end =
+        is_quoted ? line.find('"', 1) + 1 : std::min(line.find(separator), line.size());
+    if (is_quoted && (end == 0 || (end < line.size() && line[end] != separator))) { return false; }
+    cells.push_back(trimmed(is_quoted ? line.substr(1, end - 2) : line.substr(0, end)));
+    if (!is_quoted && cells.back().starts_with('"')) { return false; }
+    line.remove_prefix(std::min(end + 1, line.size()));
+  }
+  return true;
+}
+
 std::size_t used_cells(const CsvRow& row) {
   std::size_t used = row.cells.size();
   while (used > 0 && trimmed(row.cells[used - 1]).empty()) { --used; }

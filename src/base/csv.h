@@ -45,6 +45,11 @@ class CsvReader {
   std::size_t line_ = 1;
 };
 
+/// Finds the cells that a CsvReader would, without copies, and trims them. Returns false unless the
+/// line is a whole row in which each quote encloses a cell.
+[[nodiscard]] bool split_simple_row(std::string_view line, char separator,
+                                    std::vector<std::string_view>& cells);
+
 /// Returns how many of the first rows of a table, in any format, are titles and notes above its
 /// header. A row counts as at least `width` cells wide. It leaves one row or more.
 [[nodiscard]] std::size_t rows_above_header(std::span<const std::vector<std::string>> rows,

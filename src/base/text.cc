@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstring>
 
 namespace murmur {
 namespace {
@@ -51,8 +52,10 @@ void append_character(std::string& text, char32_t code) {
 
 bool is_valid_utf8(std::string_view text) {
   while (!text.empty()) {
-    if (static_cast<unsigned char>(text[0]) < 0x80) {
-      text.remove_prefix(1);
+    std::uint64_t eight = UINT64_MAX;
+    if (text.size() >= sizeof eight) { std::memcpy(&eight, text.data(), sizeof eight); }
+    if ((eight & 0x8080'8080'8080'8080U) == 0) {
+      text.remove_prefix(sizeof eight);
       continue;
     }
     const auto [code, size] = first_code_point(text);

@@ -104,7 +104,7 @@ bool is_clean(std::string_view text) {
   const auto is_control = [](char c) {
     return static_cast<unsigned char>(c) < ' ' && c != '\t' && c != '\n';
   };
-  return is_valid_utf8(text) && std::ranges::none_of(text, is_control);
+  return is_valid_utf8(text) && std::ranges::count_if(text, is_control) == 0;
 }
 
 bool is_sentence(std::string_view text) {

@@ -61,7 +61,7 @@ Breaks breaks_by() {
 }
 
 /// Returns the character at `at`, and moves behind it.
-UChar32 take_character(std::string_view text, std::size_t& at) {
+[[gnu::always_inline]] inline UChar32 take_character(std::string_view text, std::size_t& at) {
   if (at < text.size() && static_cast<unsigned char>(text[at]) < 0x80) { return text[at++]; }
   const auto [code, size] = first_code_point(text.substr(at));
   at += size;
@@ -224,13 +224,14 @@ std::vector<Span> words_in(std::string_view text) {
 }
 
 std::string comparable(std::string_view text) {
-  if (is_ascii(text)) { return lowered(text); }
+  std::string lower = lowered(text);  // ICU is slow at each sign that it has to change
+  if (is_ascii(lower)) { return lower; }
   UErrorCode error = U_ZERO_ERROR;
   const icu::Normalizer2* folding = icu::Normalizer2::getNFKCCasefoldInstance(error);
   MURMUR_ASSERT(U_SUCCESS(error));
   std::string result;
   icu::StringByteSink<std::string> sink(&result);
-  folding->normalizeUTF8(0, {text.data(), static_cast<std::int32_t>(text.size())}, sink, nullptr,
+  folding->normalizeUTF8(0, {lower.data(), static_cast<std::int32_t>(lower.size())}, sink, nullptr,
                          error);
   MURMUR_ASSERT(U_SUCCESS(error));
   return result;
@@ -247,6 +248,7 @@ std::vector<Term> terms_in(std::string_view text) {
   const std::string plain = comparable(text);
   std::vector<Term> terms;
   Span last_sign;  // the last ideograph
+  terms.reserve(plain.size() / 4);
   for (const Span atom : atoms_in(plain)) {
     const std::string_view word = atom.in(plain);
     const std::size_t other = length_before_hangul(word);

@@ -159,6 +159,7 @@ struct Desk {
   table::Verdict verdict;              ///< of the last review
   std::optional<table::Verdict> best;  ///< the last one with a number, or else the first
   std::vector<std::string> attempts;
+  std::string sentence;  ///< the model's for the result, if it is apt
 
   /// Takes the attempt with the fewest flaws, once code has mended what the model has not.
   void mend_attempts() {
@@ -519,10 +520,17 @@ class Computing final : public Machine {
     const TaskState& reply = writing_.reply();
     const std::string said = is_worded_ && reply.outcome == ProposalOutcome::Done ? reply.text : "";
     if (inquiry_->turn_keys().size() == 1) { inquiry_->follow_language(said); }
-    const bool is_apt =
-        table::misnomer_in(document::comparable(said), best_->formula, best_->outcome, sheet_)
-            .empty();
-    Finding finding = finding_of(*best_, is_apt ? said : "");
+    const auto check = [said](Desk& it) {
+      const bool is_apt = table::misnomer_in(document::comparable(said), it.best->formula,
+                                             it.best->outcome, it.sheet)
+                              .empty();
+      it.sentence = is_apt ? said : "";
+    };
+    return go_on_after(check, &Computing::concluding, orders);
+  }
+
+  bool concluding(const RunView& run, Orders& orders) {
+    Finding finding = finding_of(*best_, desk_->sentence);
     if (is_undecided_) {
       begin_with_both(second_reading_->second, finding);
     } else if (second_reading_) {

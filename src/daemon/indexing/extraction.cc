@@ -138,8 +138,18 @@ std::unique_ptr<Extraction> Extraction::of_document(const net::asio::any_io_exec
                                                     const Program& program, const std::string& hint,
                                                     std::shared_ptr<const std::string> bytes,
                                                     Done<document::Document> done) {
-  return start(executor, program, hint, std::move(bytes),
-               unpacking(extract::unpack, std::move(done)));
+  auto workers = std::make_unique<Workers>(executor);
+  auto unpack = [workers = workers.get(), done = std::move(done)](Result<std::string> output) {
+    const auto document = std::make_shared<Result<document::Document>>();
+    const auto keep = [document](Result<document::Document> it) { *document = std::move(it); };
+    workers->run(
+        std::bind_front(unpacking<document::Document>(extract::unpack, keep), std::move(output)),
+        [document, done] { done(std::move(*document)); });
+  };
+  std::unique_ptr<Extraction> extraction =
+      start(executor, program, hint, std::move(bytes), std::move(unpack));
+  extraction->workers_ = std::move(workers);
+  return extraction;
 }
 
 std::unique_ptr<Extraction> Extraction::of_next(std::unique_ptr<Extraction> last,

@@ -8,6 +8,7 @@
 
 #include "answers/language/document.h"
 #include "base/time.h"
+#include "daemon/core/workers.h"
 #include "documents/child.h"
 #include "documents/extract.h"
 #include "platform/process.h"
@@ -56,6 +57,7 @@ class Extraction {
       std::shared_ptr<const std::string> bytes, Done<std::string> done);
   explicit Extraction(std::shared_ptr<State> state) : state_(std::move(state)) {}
   std::shared_ptr<State> state_;
+  std::unique_ptr<Workers> workers_;  // check a large answer
 };
 
 }  // namespace murmur::daemon

@@ -73,7 +73,8 @@ std::string cleaned(std::string_view text) {
   clean.reserve(text.size());
   while (!text.empty()) {
     const auto plain = static_cast<std::size_t>(
-        std::ranges::find_if(text, [](char it) { return (it < ' ' && it != '\n') || it > '~'; }) -
+        std::ranges::find_if(
+            text, [](char it) { return static_cast<unsigned char>(it - ' ') > '~' - ' '; }) -
         text.begin());
     clean += text.substr(0, plain);
     text.remove_prefix(plain);

@@ -255,6 +255,7 @@ void find_csv_tables(document::Source& source, bool is_named) {
   // Headers depend only on the first and the last rows between two empty ones.
   std::size_t sampled = 0;
   std::vector<document::Span> skipped;
+  std::vector<std::string_view> cells;
   const auto add = [&](document::Span span) {
     const CsvRow row = CsvReader(span.in(text), separator).next_row();
     for (std::size_t i = 0; i < row.cells.size(); ++i) { grid.set(spans.size(), i, row.cells[i]); }
@@ -262,14 +263,14 @@ void find_csv_tables(document::Source& source, bool is_named) {
   };
   for (std::string_view rest = reader.rest(); !rest.empty();) {
     std::string_view line = rest.substr(0, rest.find('\n'));
-    bool has_text =
-        std::ranges::any_of(line, [&](char c) { return c != separator && c != ' ' && c != '\t'; });
-    if (line.contains('"')) {
+    bool has_text = false;
+    if (!split_simple_row(line, separator, cells)) {
       reader = CsvReader(rest, separator);
       has_text = used_cells(reader.next_row()) > 0;
       line = rest.substr(0, rest.size() - reader.rest().size());
       rest = reader.rest();
     } else {
+      has_text = std::ranges::any_of(cells, [](std::string_view it) { return !it.empty(); });
       rest.remove_prefix(std::min(line.size() + 1, rest.size()));
     }
     line = line.substr(0, line.find_last_not_of(" \t\n") + 1);  // a tab at its start is a cell

@@ -5,7 +5,9 @@
 #include <cmath>
 #include <set>
 #include <tuple>
+#include <utility>
 
+#include "answers/language/characters.h"
 #include "answers/language/numbers.h"
 #include "answers/language/words.h"
 #include "answers/reading/table/read/steps.h"
@@ -95,7 +97,9 @@ void spell_out_serials(Column& column) {
   Texts stored;
   for (std::size_t i = 0; i < column.texts.size(); ++i) {
     const std::string_view text = column.texts[i];
-    const auto figure = text.contains('-') ? std::nullopt : document::figure_preferring(text, '.');
+    const auto figure = text.contains('-') || text.contains(':')
+                            ? std::nullopt
+                            : document::figure_preferring(text, '.');
     if (!figure || figure->value < 10'000 || figure->value > 73'050) {  // 1927 to 2099
       texts.push_back(text);
       stored.push_back(column.stored[i]);
@@ -161,11 +165,12 @@ void read_dates(Column& column, const Readings& dates, Sheet& sheet, Choices& ch
   column.kind = Column::Kind::Day;
   const bool has_years = has_short_years(column, choices);
   std::optional<Date> date;
-  std::string_view hour;  // the last text up to its first colon: a log has many times in a day
+  std::string_view day;  // the last text before its time: a log has many of those in a day
   for (std::size_t i = 0; i < column.texts.size(); ++i) {
     const std::string_view text = without_ditto(column.texts[i]);
-    if (hour.empty() || !text.starts_with(hour)) {
-      hour = text.substr(0, text.find(':') + 1);
+    std::size_t time = text.contains(':') ? text.find(':') : 0;
+    while (time > 0 && moa::is_digit(text[time - 1])) { --time; }
+    if (std::exchange(day, text.substr(0, time)) != text.substr(0, time) || time == 0) {
       date = has_years ? month_of_year(text) : packed_date(text);
       if (!date) { date = date_in(text, is_day_first); }
       if (!date) { date = date_in(text, !is_day_first); }

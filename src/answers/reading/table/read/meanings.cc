@@ -58,6 +58,7 @@ Meanings::Meanings(const Sheet& sheet) {
   if (sheet.dates() == nullptr || std::ranges::none_of(sheet.columns, is_amount)) { return; }
   std::multimap<std::size_t, const Column*> by_size;
   for (const Column& it : sheet.columns) {
+    if (it.keys.size() > kFewValues + 1) { continue; }
     const bool is_reply =
         std::ranges::any_of(it.keys, [](auto key) { return moa::as_yes_or_no(key) == "no"; });
     const bool varies = std::ranges::count(it.cells, it.cells[0]) < std::ssize(it.cells);
@@ -66,7 +67,7 @@ Meanings::Meanings(const Sheet& sheet) {
     }
   }
   for (const auto& [size, column] : by_size) {
-    if (size > kFewValues || values_.size() + size > kValuesMax) { break; }
+    if (values_.size() + size > kValuesMax) { break; }
     asked_ += column->name + ":";
     grammar_ += " " + grammar_text(column->name + ":");
     for (std::size_t i = 1; i <= size; ++i) {

@@ -8,6 +8,7 @@
 
 #include "answers/language/months.h"
 #include "answers/reading/table/read/steps.h"
+#include "base/csv.h"
 #include "base/mime.h"
 #include "base/text.h"
 
@@ -415,14 +416,13 @@ class RowReader {
 
   /// Sets `cells_`. Most rows have no escapes, and need no copy.
   void split(const document::Source& source, const document::Table& table, document::Span row) {
-    std::string_view text = row.in(source.text);
-    const auto separator = static_cast<char>(table.separator);
-    cells_.clear();
-    if (text.starts_with('|') || text.contains(separator == '|' ? '\\' : '"')) {
+    const std::string_view text = row.in(source.text);
+    const bool has_escapes = text.starts_with('|') || (table.separator == '|' &&
+                                                       (text.contains('\\') || text.contains('"')));
+    if (has_escapes || !split_simple_row(text, static_cast<char>(table.separator), cells_)) {
       unescaped_ = cells_at(source, table, row);
-      return cells_.assign(unescaped_.begin(), unescaped_.end());
+      cells_.assign(unescaped_.begin(), unescaped_.end());
     }
-    while (!text.empty()) { cells_.push_back(trimmed(take_before(text, {&separator, 1}))); }
   }
 
   /// Gives a record a cell for each name.
@@ -446,7 +446,8 @@ class RowReader {
       if (may_have_names && cells_[i].starts_with(column.name + ": ")) {
         cells_[i].remove_prefix(column.name.size() + 2);
       }
-      column.cells.push_back(indexes_[i](column, cells_[i], take_before(values, "\t")));
+      column.cells.push_back(
+          indexes_[i](column, cells_[i], values.empty() ? values : take_before(values, "\t")));
     }
   }
 
