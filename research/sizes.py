@@ -43,12 +43,26 @@ def measure(feature: Feature, size: int, seed: int) -> Json:
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         script = folder / "script.json"
-        script.write_text(json.dumps({"context_tokens": 1_000_000 if feature.is_chat else 8192, "rules": RULES}))
-        with start_node(["serve", "--script", script, "--data", folder / "data"]) as node:
-            feature.prepare(Bench(node, folder, random.Random(-seed - 1)), 20).murmur()  # a warm-up
+        script.write_text(
+            json.dumps(
+                {
+                    "context_tokens": 1_000_000 if feature.is_chat else 8192,
+                    "rules": RULES,
+                }
+            )
+        )
+        with start_node(
+            ["serve", "--script", script, "--data", folder / "data"]
+        ) as node:
+            feature.prepare(
+                Bench(node, folder, random.Random(-seed - 1)), 20
+            ).murmur()  # a warm-up
             case = feature.prepare(Bench(node, folder, random.Random(seed)), size)
             before = megabytes_of(node.process)
-            record = {"seconds": seconds_for(case.murmur), "input_mb": case.input_bytes / 1e6}
+            record = {
+                "seconds": seconds_for(case.murmur),
+                "input_mb": case.input_bytes / 1e6,
+            }
             record["held_mb"] = megabytes_of(node.process) - before
             if case.tool:
                 record["tool_seconds"] = seconds_for(case.tool)
@@ -59,7 +73,9 @@ def line_for(feature: Feature, size: int, records: list[Json]) -> list[str]:
     def median(key: str) -> str:
         return f"{max(statistics.median(it[key] for it in records), 0):.1f}"
 
-    ratios = [it["seconds"] / it["tool_seconds"] for it in records if "tool_seconds" in it]
+    ratios = [
+        it["seconds"] / it["tool_seconds"] for it in records if "tool_seconds" in it
+    ]
     return [
         feature.title if size == feature.sizes[0] else "",
         f"{size:,} {feature.unit}",
@@ -71,7 +87,9 @@ def line_for(feature: Feature, size: int, records: list[Json]) -> list[str]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
     parser.add_argument("--out", type=pathlib.Path, required=True)
     parser.add_argument("--only", nargs="+", choices=FEATURES, default=list(FEATURES))
     parser.add_argument("--rounds", type=int, default=3)
@@ -83,12 +101,18 @@ def main() -> None:
         for name, size in cases:
             if (trial := f"{name}/{size}/{seed}") not in done:
                 say(trial)
-                append(options.out, {"trial": trial} | measure(FEATURES[name], size, seed))
+                append(
+                    options.out, {"trial": trial} | measure(FEATURES[name], size, seed)
+                )
     records = read_records(options.out)
     print_table(
         ["what", "size", "MB", "seconds", "times the tool's", "MB held"],
         (
-            line_for(FEATURES[name], size, [it for it in records if it["trial"].startswith(f"{name}/{size}/")])
+            line_for(
+                FEATURES[name],
+                size,
+                [it for it in records if it["trial"].startswith(f"{name}/{size}/")],
+            )
             for name, size in cases
         ),
     )

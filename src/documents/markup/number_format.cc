@@ -408,6 +408,7 @@ std::string shown_number(double value, std::string_view format, bool from_1904) 
 
 std::string stored_value(double value, std::string_view format, bool from_1904) {
   using enum document::Stored;
+  if (format.empty() || format == "General") { return static_cast<char>(Number) + general(value); }
   FormatSection section = sections_of(format)[0];
   settle_letters(section);
   if (!section.has("ymdhs[")) {

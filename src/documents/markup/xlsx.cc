@@ -8,6 +8,7 @@
 #include "documents/markup/formats.h"
 #include "documents/markup/number_format.h"
 #include "documents/text/characters.h"
+#include "documents/text/marks.h"
 
 namespace murmur::extract {
 namespace {
@@ -51,6 +52,16 @@ TextStyle style_of_font(const Node& font) {
                                            : Level,
           .is_struck = strike.exists() && !is_among(strike["val"], "0 false"),
           .font = std::string(font.child(font.name == "font" ? "name" : "rFont")["val"])};
+}
+
+/// Returns whether TextBuilder::line_of() would leave a text as it is. That holds for most cells.
+bool is_plain(std::string_view text, const TextStyle& style) {
+  const auto is_letter = [](unsigned char c) {
+    return c >= ' ' && c != 0x7F && c != 0xC2 && c < 0xE0;
+  };
+  return style.height == TextStyle::Height::Level && !style.is_struck && !style.is_hidden &&
+         std::ranges::all_of(text, is_letter) && trimmed(text) == text && !text.contains("  ") &&
+         (style.font.empty() || sign_font(style.font) == SignFont::None);
 }
 
 class WorkbookReader {
@@ -102,6 +113,11 @@ class WorkbookReader {
   }
 
   std::string text_of(const Node& runs) {
+    if (runs.children.size() == 1 && runs.children[0].name == "t") {
+      if (std::string text = unescaped(runs.children[0].content()); is_plain(text, {})) {
+        return text;
+      }
+    }
     return out_.line_of([&] {
       for (const Node& run : runs.children) {
         if (!is_among(run.name, "t r")) { continue; }
@@ -134,9 +150,11 @@ class WorkbookReader {
       if (trimmed(value).empty()) { value = shown_number(*number, "General", from_1904_); }
       stored = stored_value(*number, look.format, from_1904_);
     }
+    if (!is_plain(value, look.style)) {
+      value = out_.line_of([&] { out_.add(value, look.style); });
+    }
     // Struck numbers get no value, so a calculation leaves them out and says so.
-    grid.set(place.row, place.column, out_.line_of([&] { out_.add(value, look.style); }),
-             look.style.is_struck ? "" : stored);
+    grid.set(place.row, place.column, std::move(value), look.style.is_struck ? "" : stored);
   }
 
   /// Programs that cannot calculate store 0, and ask the spreadsheet to do it. Such a 0 is a result

@@ -18,6 +18,7 @@ namespace {
 constexpr std::size_t kGridCellsMax = 12'000'000;
 constexpr std::size_t kRowsSampled = 50;
 constexpr std::size_t kHeadRowsMax = 3;
+constexpr std::size_t kReservedMax = 32;
 
 std::size_t filled_in(const Grid::Row& row) {
   return row.size() - static_cast<std::size_t>(std::ranges::count(row, ""));
@@ -108,10 +109,12 @@ void Grid::set(std::size_t row, std::size_t column, std::string text, std::strin
   bytes_ += text.size();
   if (is_full()) { return; }
   rows_.resize(std::max(row + 1, rows_.size()));
+  if (width == 0 && row > 0) { rows_[row].reserve(std::min(rows_[row - 1].size(), kReservedMax)); }
   rows_[row].resize(std::max(column + 1, width));
   rows_[row][column] = std::move(text);
   if (value.empty()) { return; }
   values_.resize(rows_.size());
+  values_[row].reserve(rows_[row].capacity());
   values_[row].resize(rows_[row].size());
   values_[row][column] = value;
 }
