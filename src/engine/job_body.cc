@@ -159,8 +159,13 @@ boost::asio::awaitable<BodyOrFailure> body_for(EngineJob& job, ServerTraits trai
   TokenCounter counter(job.client, traits.counting, traits.fields.model,
                        TokenCounter::kBytesPerToken - job.misjudged);
   const bool is_plain = plain_of(job) != nullptr;
-  auto writing = is_plain ? plain_body(job, counter, traits, context)
-                          : composed_body(job, counter, traits, context);
+  FittingContext fitting = context;  // with room for the messages of the preset
+  if (traits.preset.contains(R"("system":)") || traits.preset.contains(R"("messages":)")) {
+    fitting.context_tokens -= static_cast<decltype(fitting.context_tokens)>(
+        std::min<std::size_t>(prompt::estimated_tokens(traits.preset), context.context_tokens / 2));
+  }
+  auto writing = is_plain ? plain_body(job, counter, traits, fitting)
+                          : composed_body(job, counter, traits, fitting);
   BodyOrFailure body = co_await std::move(writing);
   if (!body || !is_chat(job)) { co_return body; }
   bool is_default = !is_plain && chat_of(job)->sampling.is_default_temperature;

@@ -64,7 +64,7 @@ std::string with_preset(std::string body, std::string_view preset, bool& is_defa
   const openai::Field options = own.root()["options"];
   for (const std::string_view name :
        {"top_k", "top_p", "min_p", "typical_p", "repeat_penalty", "repeat_last_n",
-        "presence_penalty", "frequency_penalty", "seed", "stop"}) {
+        "presence_penalty", "frequency_penalty", "stop"}) {
     if (options[name].exists() && !request[name].exists()) { edit.set(name, options[name].json()); }
   }
   if (options["num_predict"].if_number() > 0.0 && !request["max_tokens"].exists() &&

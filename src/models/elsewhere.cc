@@ -326,7 +326,7 @@ std::string link_found(Store store, const FoundModel& model) {
     if (!store.link_as(file, path)) { return model.path; }
   }
   const std::string path = store.path_of(files.front().second);
-  if (model.preset != engine::kNoPreset) {
+  if (model.preset != engine::preset_of(path)) {
     (void)write_private_file(engine::preset_path(path), model.preset);
   }
   return path;

@@ -218,6 +218,11 @@ Result<std::optional<FileLock>> Store::lock(const std::string& name) {
 Result<void> Store::keep(const Manifest& manifest) {
   const std::optional<Manifest> before = manifest_of(manifest.name);
   const auto kept = write_private_file(path_of(manifest.name + ".json"), to_json(manifest));
+  std::error_code gone;  // a link of that name may have left its note
+  if (const std::string first = path_of(manifest.files.front().name);
+      kept && !fs::is_symlink(first, gone)) {
+    platform::remove_file(engine::preset_path(first));
+  }
   if (!kept || !before) { return kept; }
   for (const ManifestFile& old : before->files) {
     const bool stays = std::ranges::count(manifest.files, old.name, &ManifestFile::name) > 0;

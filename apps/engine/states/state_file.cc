@@ -29,6 +29,12 @@ class SealedStream {
 
   /// It begins at the file's end. One that writes must stay there.
   [[nodiscard]] std::uint64_t offset() const { return offset_; }
+  /// Returns false if another engine writes to the file, or has done so since it was opened.
+  [[nodiscard]] bool lock() const {
+    return file_ && file_.try_lock() &&
+           platform::status_of(file_.descriptor()).value_or(platform::FileStatus()).bytes ==
+               offset_;
+  }
   void seek(std::uint64_t offset) { offset_ = offset; }
 
   template <class Value>
@@ -209,13 +215,14 @@ void StateFile::write(bool is_new, const Summary& summary, const State& state,
   std::uint64_t place = stream->offset();
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): a stream that writes changes nothing
   const auto fresh = cut(const_cast<State&>(state), stored, place, head);
+  const std::uint64_t head_bytes = std::span(head.pieces).size_bytes() + (2 * head.tokens.size());
+  const bool begins = stream->lock() && may_add(place - stream->offset() + head_bytes);
   const bool is_whole =
-      may_add(place - stream->offset() + std::span(head.pieces).size_bytes() +
-              (2 * head.tokens.size())) &&
+      begins &&
       std::ranges::all_of(fresh, [&](std::span<char> it) { return stream->pass_bytes(it); }) &&
       head.pass(*stream) && stream->pass(place);
   stream.reset();
-  if (!is_whole) { platform::remove_file(path); }
+  if (!is_whole && (begins || is_new)) { platform::remove_file(path); }
 }
 
 std::optional<Summary> StateFile::read_summary() const {

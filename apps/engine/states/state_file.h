@@ -28,8 +28,8 @@ struct StateFile {
   std::string path;
   std::string secret;
 
-  /// Leaves no file if it fails, or if `may_add` refuses the number of bytes. Only one that
-  /// `is_new` is created, so an erased one cannot begin again under its key.
+  /// Leaves no file if it fails, and the earlier turn if `may_add` refuses the number of bytes.
+  /// Only a file that `is_new` is created, so an erased one cannot begin again under its key.
   void write(bool is_new, const Summary& summary, const State& state,
              const std::function<bool(std::uint64_t)>& may_add) const;
   /// These return nothing for a file that is missing or damaged.

@@ -109,6 +109,12 @@ StatePtr Store::state_of(Id id) {
   if (place.state) { return place.state; }
   finish_writing();
   const auto began = std::chrono::steady_clock::now();
+  // The file still has an earlier turn if the budget was spent.
+  if (auto held = place.file.read_summary();
+      held && held->tokens != catalogue_.entries().at(id).tokens) {
+    catalogue_.add_from_disk(id, *std::move(held));
+    return nullptr;
+  }
   StatePtr state = place.file.read();
   if (state) {
     note_speed(catalogue_.speeds.disk_bytes_per_s, state->bytes.size(),

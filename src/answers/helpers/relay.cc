@@ -102,6 +102,12 @@ bool Relay::is_begun(const RunView& run) const {
   return writer_ && !run.plan.formed && !writer_->task.gate->text().empty();
 }
 
+std::vector<Member> Relay::fit_among(std::vector<Member> members, const RunView& run) const {
+  const auto is_weak = [&](const Member& it) { return it.odds() < kOddsShareMin * odds_; };
+  if (is_begun(run) && !std::ranges::all_of(members, is_weak)) { std::erase_if(members, is_weak); }
+  return members;
+}
+
 bool Relay::can_continue(const RunView& run) const {
   if (!writer_ || !run.plan.formed || !writer_->has_begun()) { return true; }
   return run.plan.can_restart() && !is_usable(*writer_);

@@ -35,6 +35,9 @@ class Relay {
   [[nodiscard]] const TaskPtr& writer() const { return writer_; }
   /// Returns whether the writers so far have left text that the next one has to continue.
   [[nodiscard]] bool is_begun(const RunView& run) const;
+  /// Leaves out the members that are too weak to continue the text, unless all are.
+  [[nodiscard]] std::vector<Member> fit_among(std::vector<Member> members,
+                                              const RunView& run) const;
   /// Returns whether another writer may follow. Nobody can continue a tool call or a schema.
   [[nodiscard]] bool can_continue(const RunView& run) const;
 

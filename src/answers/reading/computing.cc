@@ -181,6 +181,7 @@ class Computing final : public Machine {
 
   void step(const RunView& run, const Event& event, Orders& orders) override {
     is_working_ = is_working_ && event.kind != Event::Kind::Done;
+    is_overdue_ = run.is_out_of_time() && !is_working_ && best_;
     while (!is_working_ && (this->*stage_)(run, orders)) {}
     if (is_working_) { orders.wake_at(run.now + 1min); }  // no task may be open
   }
@@ -196,7 +197,7 @@ class Computing final : public Machine {
 
   /// Goes on after work whose time grows with the table.
   bool go_on_after(std::function<void(Desk&)> work, Stage next, Orders& orders) {
-    is_working_ = table_bytes() > kQuickTableBytes;
+    is_working_ = table_bytes() > kQuickTableBytes && !is_overdue_;
     if (is_working_) {
       orders.work([desk = desk_, work = std::move(work)] { work(*desk); });
     } else {
@@ -520,6 +521,7 @@ class Computing final : public Machine {
     const TaskState& reply = writing_.reply();
     const std::string said = is_worded_ && reply.outcome == ProposalOutcome::Done ? reply.text : "";
     if (inquiry_->turn_keys().size() == 1) { inquiry_->follow_language(said); }
+    if (said.empty()) { return go_on(&Computing::concluding); }
     const auto check = [said](Desk& it) {
       const bool is_apt = table::misnomer_in(document::comparable(said), it.best->formula,
                                              it.best->outcome, it.sheet)
@@ -696,6 +698,7 @@ class Computing final : public Machine {
   InquiryPtr inquiry_;
   Stage stage_ = &Computing::choosing;
   std::shared_ptr<Desk> desk_ = std::make_shared<Desk>();
+  bool is_overdue_ = false;  // a result must come in this step
   bool is_working_ = false;  // then the desk is not to be touched
   std::vector<table::Place>& places_ = desk_->places;
   table::Sheet& sheet_ = desk_->sheet;

@@ -245,7 +245,7 @@ class Auto final : public Machine {
   bool ask_members(const RunView& run, Orders& orders, const std::vector<Member>& able) {
     const Wanted kind = kind_of(run);
     const Effort effort = run.plan.strategy.effort;
-    const std::vector<Member> members = candidates_among(able, run);
+    const std::vector<Member> members = relay_.fit_among(candidates_among(able, run), run);
     const double chance = Rng(run.draw_seed(layers_ + 1).value_or(run.id.value)).uniform01();
     const std::vector<Member> rated = for_choice(members, run);
     const bool checks = should_compare(rated, kind, chance);

@@ -128,8 +128,9 @@ std::vector<LineRecord> read_open_lines(Database& database, const std::string& i
                                         std::int64_t from, std::size_t count_max,
                                         std::size_t bytes_max) {
   Rows row = database.query(
-      "SELECT position, number, custom_id, checked(input, crc) FROM lines WHERE batch = ?1 AND "
-      "position >= ?2 "
+      // A damaged line fails as an empty request, and read_lines() gives the cause.
+      "SELECT position, number, custom_id, iif(intact(input, crc), input, '') FROM lines "
+      "WHERE batch = ?1 AND position >= ?2 "
       "AND NOT EXISTS (SELECT 1 FROM results WHERE batch = ?1 AND position = lines.position) "
       "ORDER BY position",
       open_key(database, id), from);

@@ -79,6 +79,11 @@ std::int64_t crc_of(sqlite3_value* value) {
   return gossip::crc32({bytes, static_cast<std::size_t>(sqlite3_value_bytes(value))});
 }
 
+bool is_intact(std::span<sqlite3_value*> text_and_crc) {
+  return sqlite3_value_type(text_and_crc[1]) == SQLITE_NULL ||
+         sqlite3_value_int64(text_and_crc[1]) == crc_of(text_and_crc[0]);
+}
+
 }  // namespace
 
 Database::Database(std::string folder, Mode mode) : folder_(std::move(folder)), mode_(mode) {
@@ -102,16 +107,17 @@ Database::Database(std::string folder, Mode mode) : folder_(std::move(folder)), 
   const auto crc = [](sqlite3_context* call, int /*count*/, sqlite3_value** values) {
     sqlite3_result_int64(call, crc_of(*values));
   };
-  const auto checked = [](sqlite3_context* call, int /*count*/, sqlite3_value** first) {
-    const std::span values(first, 2);
-    if (sqlite3_value_type(values[1]) == SQLITE_NULL ||
-        sqlite3_value_int64(values[1]) == crc_of(values[0])) {
-      return sqlite3_result_value(call, values[0]);
-    }
+  const auto intact = [](sqlite3_context* call, int /*count*/, sqlite3_value** values) {
+    sqlite3_result_int(call, is_intact({values, 2}) ? 1 : 0);
+  };
+  const auto checked = [](sqlite3_context* call, int /*count*/, sqlite3_value** values) {
+    if (is_intact({values, 2})) { return sqlite3_result_value(call, *values); }
     static_cast<Database*>(sqlite3_user_data(call))
         ->fail({Fault::Kind::Damaged, say("stored_text_damaged")});
     sqlite3_result_error_code(call, SQLITE_ABORT);
   };
+  check(sqlite3_create_function(connection_, "intact", 2, SQLITE_UTF8, this, intact, nullptr,
+                                nullptr));
   check(sqlite3_create_function(connection_, "crc", 1, SQLITE_UTF8, this, crc, nullptr, nullptr));
   check(sqlite3_create_function(connection_, "checked", 2, SQLITE_UTF8, this, checked, nullptr,
                                 nullptr));

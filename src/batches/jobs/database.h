@@ -51,8 +51,9 @@ class Rows {
 /// The first fault sticks: later statements do nothing and return no rows, and Store rolls the
 /// work back and reports the fault in place of its result. So work needs no error handling.
 ///
-/// SQL has two more functions. crc(TEXT) is stored beside a text, and checked(TEXT, CRC) returns
-/// the text or fails the work. A text from before format 4 has NULL there, and passes.
+/// SQL has three more functions. crc(TEXT) is stored beside a text, intact(TEXT, CRC) compares the
+/// two, and checked(TEXT, CRC) returns the text or fails the work. A text from before format 4 has
+/// NULL there, and passes.
 class Database {
  public:
   enum class Mode { Memory, ReadOnly, ReadWrite };

@@ -198,12 +198,16 @@ bool delete_batch(Database& database, const std::string& owner, const std::strin
 std::vector<LineRecord> read_lines(Database& database, const std::string& id, std::int64_t from,
                                    std::size_t bytes_max) {
   Rows row = database.query(
-      "SELECT position, number, custom_id, checked(input, lines.crc), is_success, checked(text, "
-      "results.crc), member, model, input_tokens, "
-      "output_tokens FROM lines LEFT JOIN results USING (batch, position) "
-      "WHERE batch = (SELECT key FROM batches WHERE id = ? AND total > 0) AND position >= ? "
+      // A damaged line costs only itself.
+      "SELECT position, number, custom_id, iif(is_whole, input, ''), is_success * is_whole, "
+      "iif(is_whole, text, json_object('id', 'damaged', 'custom_id', custom_id, 'response', NULL, "
+      "'error', json_object('code', 'stored_text_damaged', 'message', ?3))), "
+      "member, model, input_tokens, output_tokens FROM ("
+      "SELECT *, intact(input, lines.crc) AND intact(text, results.crc) AS is_whole "
+      "FROM lines LEFT JOIN results USING (batch, position) "
+      "WHERE batch = (SELECT key FROM batches WHERE id = ?1 AND total > 0) AND position >= ?2) "
       "ORDER BY position",
-      id, from);
+      id, from, say("stored_text_damaged").text());
   std::vector<LineRecord> lines;
   for (std::size_t bytes = 0; (lines.empty() || bytes < bytes_max) && row.next();) {
     LineRecord line{row.number(0), row.number(1), row.text(2), row.text(3), std::nullopt};

@@ -8,10 +8,10 @@
 namespace murmur::jobs {
 namespace {
 
+/// Gives a damaged response an empty object, so that it can still be deleted.
 std::string select_responses(std::string_view condition) {
-  return "SELECT key, id, owner, checked(object, crc), keep_seconds, request_bytes, expires_at IS "
-         "NOT NULL "
-         "FROM responses WHERE " +
+  return "SELECT key, id, owner, iif(intact(object, crc), object, ''), keep_seconds, "
+         "request_bytes, expires_at IS NOT NULL FROM responses WHERE " +
          std::string(condition);
 }
 
@@ -69,7 +69,7 @@ std::optional<ResponseRecord> find_response(Database& database, const std::strin
 
 std::vector<ResponseRecord> unfinished_responses(Database& database) {
   std::vector<ResponseRecord> responses;
-  Rows rows = database.query(select_responses("expires_at IS NULL"));
+  Rows rows = database.query(select_responses("expires_at IS NULL AND intact(object, crc)"));
   while (rows.next()) { responses.push_back(response_in(rows)); }
   return responses;
 }

@@ -138,6 +138,7 @@ constexpr auto kHousemateMembers = [](auto& report, const auto& member) {
   member("catalogue", report.facts.catalogue);
   member("unwanted", report.facts.unwanted);
   member("flags", report.flags);
+  member("failed", report.failed);
   member("leaves_choice", report.leaves_choice);
   member("measuring", report.is_measuring);
   member("order", report.order);

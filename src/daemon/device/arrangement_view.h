@@ -28,6 +28,7 @@ struct HousemateReport {
   std::string order = {};  ///< as JSON
   std::string flags = {};  ///< its model's settings, which a start with --model must repeat
   bool is_asleep = false;  ///< as the asking node sees it
+  std::vector<std::string> failed = {};  ///< the models that have failed their trials there
 };
 
 /// A model that the owner has in another program, or has put into the models folder.

@@ -168,14 +168,15 @@ HousemateReport Arranger::report() {
   for (const std::string& file : follower_.record().used) {
     if (!it.has(file)) { it.unwanted.push_back(file); }
   }
-  std::ranges::copy(failed_trials(store_), std::back_inserter(it.unwanted));
   const bool is_measuring = it.device.speeds.empty() && host_.model.speeds().is_measuring();
   return {it,
           config.leaves_choice,
           is_measuring,
           follower_.progress(),
           to_json(follower_.order()),
-          limit_flags(config)};
+          limit_flags(config),
+          false,
+          failed_trials(store_)};
 }
 
 asio::awaitable<void> Arranger::look_for_own_models(Purpose purpose) {
@@ -221,11 +222,13 @@ std::uint64_t Arranger::unasked_download_max(const models::Housemate& member) co
 models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) const {
   std::vector<models::Housemate> members;
   std::vector<std::string> held;
+  std::vector<std::string> failed = failed_trials(store_);
   bool has_own_models = false;
   for (const auto& [name, report] : household_.reports()) {
     models::Housemate& it = members.emplace_back(report.facts);
     held.insert(held.end(), it.stored.begin(), it.stored.end());
     held.push_back(it.model);
+    failed.insert(failed.end(), report.failed.begin(), report.failed.end());
     for (const models::KnownModel& own : it.own_models) { held.push_back(own.name); }
     it.keeps_model = it.keeps_model || report.is_asleep || purpose == Purpose::Present;
     for (const models::FoundModel& own : own_models(purpose)) {
@@ -261,7 +264,7 @@ models::Planner Arranger::planner(Purpose purpose, const std::string& wanted) co
     held.push_back(wanted);
   }
   std::vector<models::KnownModel> obtainable = models::obtainable_models(store_, held);
-  std::erase_if(obtainable, [&, failed = failed_trials(store_)](const models::KnownModel& it) {
+  std::erase_if(obtainable, [&](const models::KnownModel& it) {
     return it.name != wanted && purpose != Purpose::Present &&
            std::ranges::count(failed, it.name) > 0;
   });

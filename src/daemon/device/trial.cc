@@ -69,6 +69,7 @@ asio::awaitable<Result<void>> try_model(EngineLink& link) {
   std::size_t wrong = 0;
   for (const Question& question : kQuestions) {
     const std::optional<std::string> answer = co_await answer_to(question.text, link);
+    if (!link.ready()) { co_return Error{say("engine_stopped")}; }
     if (!answer) { break; }
     const std::string plain = document::comparable(*answer);
     const bool is_right = std::ranges::any_of(document::atoms_in(plain), [&](document::Span it) {

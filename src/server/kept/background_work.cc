@@ -227,6 +227,11 @@ void BackgroundWork::load(Job& job) {
 void BackgroundWork::on_loaded(Job& job, Result<Loaded, jobs::Fault> loaded) {
   job.is_loading = false;
   wake_at(Clock::now());
+  if (!loaded && loaded.error().kind == jobs::Fault::Kind::Damaged && !job.has_ended()) {
+    if (!job.log) { job.log.emplace(job.record.object, Loaded().events); }
+    fail(job, response_failure(loaded.error().message, "store_damaged"));
+    return write(job);
+  }
   if (!loaded) {
     job.trouble = loaded.error();
     job.start_at = Clock::now() + kDiskPause;

@@ -166,7 +166,10 @@ asio::awaitable<bool> ResponseRoutes::answer(Request request, Connection& connec
   if (!record) { co_return co_await connection.respond(record.error()); }
 
   Response response;
-  if (request.method == "POST") {
+  if (record->object.empty() && request.method != "DELETE") {
+    response = error_response(
+        {.status = 503, .message = say("stored_text_damaged"), .code = "store_damaged"});
+  } else if (request.method == "POST") {
     response = co_await cancel(*record, connection);
   } else if (request.method == "DELETE") {
     response = co_await remove(*record, connection);
@@ -191,7 +194,8 @@ asio::awaitable<ResponseRoutes::Found> ResponseRoutes::find(Connection& connecti
     co_return error_response(
         {.status = 404, .message = say("response_unknown"), .code = "not_found"});
   }
-  work_.take_up(*record);  // in case the store could not be read at the start
+  // The store may have been unreadable at the start.
+  if (!record->object.empty()) { work_.take_up(*record); }
   co_return *std::move(record);
 }
 

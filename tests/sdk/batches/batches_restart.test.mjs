@@ -193,3 +193,15 @@ test('a changed byte in a stored file or text is noticed, and costs only that', 
   await node.client.responses.delete(stored.id);
   assert.equal((await fetch(library('home'), { method: 'DELETE' })).status, 200);
 });
+
+test('a changed line of a batch fails alone', async (t) => {
+  const data = scratch(t);
+  const { batch } = await halfDone(t, data, (node) => node.stop());
+  const last = '(SELECT max(position) FROM lines)';
+  sql(storeIn(data), `UPDATE lines SET input = input || ' ' WHERE position = ${last}`);
+  sql(storeIn(data), "UPDATE results SET text = text || ' ' WHERE position = 0");
+  const { client } = await nodeOn(t, data);
+  const done = await ended(client, batch);
+  const errors = await (await client.files.content(done.error_file_id)).text();
+  assert.deepEqual([done.status, errors.match(/changed on the disk/g).length], ['completed', 2]);
+});

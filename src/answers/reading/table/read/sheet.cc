@@ -163,7 +163,8 @@ const Column* Sheet::spending() const {
 std::size_t Sheet::bytes() const {
   std::size_t all = std::span(rows).size_bytes();
   for (const Column& it : columns) {
-    all += sizeof(it) + it.texts.bytes() + it.keys.bytes() + std::span(it.values).size_bytes() +
+    all += sizeof(it) + (it.is_spending ? 0 : it.texts.bytes()) + it.keys.bytes() +
+           std::span(it.values).size_bytes() +
            (std::span(it.cells).size_bytes() * (it.meter ? 2 : 1));
   }
   for (const Sheet& other : others) { all += other.bytes(); }
