@@ -125,6 +125,7 @@ class Referee {
     EXPECT_TRUE(open_requests_.contains(news.request)) << "news for nobody";
   }
   static void check(const RankTexts& /*order*/) { ADD_FAILURE() << "there is no reranker"; }
+  static void check(const DoWork& /*order*/) { ADD_FAILURE() << "there is no large table"; }
   void check(const ReplyEnd& end) {
     hash_.add(end.request.value);
     EXPECT_EQ(open_requests_.erase(end.request), 1U) << "an end for nobody";

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/steady_timer.hpp>
-#include <format>
 #include <memory>
 #include <optional>
 
@@ -19,14 +18,14 @@ namespace {
 
 struct Question {
   std::string_view text;
-  std::string_view words;  // one of which a right answer has
+  std::array<std::string_view, 2> words;  // one of which a right answer has
 };
 constexpr auto kQuestions = std::to_array<Question>({
-    {"What is the capital of France?", "paris"},
-    {"What colour is grass?", "green"},
-    {"Which day comes after Monday?", "tuesday"},
-    {"Which animal says meow?", "cat cats"},
-    {"What is the opposite of hot?", "cold cool"},
+    {"What is the capital of France?", {"paris"}},
+    {"What colour is grass?", {"green"}},
+    {"Which day comes after Monday?", {"tuesday"}},
+    {"Which animal says meow?", {"cat", "cats"}},
+    {"What is the opposite of hot?", {"cold", "cool"}},
 });
 constexpr std::size_t kRightMin = 3;
 
@@ -73,7 +72,7 @@ asio::awaitable<Result<void>> try_model(EngineLink& link) {
     if (!answer) { break; }
     const std::string plain = document::comparable(*answer);
     const bool is_right = std::ranges::any_of(document::atoms_in(plain), [&](document::Span it) {
-      return std::format(" {} ", question.words).contains(std::format(" {} ", it.in(plain)));
+      return std::ranges::contains(question.words, it.in(plain));
     });
     if (is_right && ++right == kRightMin) { break; }
     if (!is_right && ++wrong > kQuestions.size() - kRightMin) {

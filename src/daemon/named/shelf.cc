@@ -7,7 +7,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <filesystem>
-#include <format>
 #include <fstream>
 #include <iomanip>
 #include <sstream>
@@ -175,8 +174,9 @@ asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
   // An offer also depends on the program and its settings.
   static const std::string kProgram =
       platform::status_of(platform::program_to_restart()).value_or(platform::FileStatus()).changed;
-  const std::string settings = std::format("{} {} {} {}", kProgram, config_.slots,
-                                           config_.context_tokens, config_.engine_program.empty());
+  const std::string settings = kProgram + ' ' + std::to_string(config_.slots) + ' ' +
+                               std::to_string(config_.context_tokens) + ' ' +
+                               config_.engine_program;
   bool has_learned = false;
   std::vector<models::StoredModel> stored = models::Store(models_folder(config_)).models();
   const std::string own = config_.model_path;
@@ -189,7 +189,7 @@ asio::awaitable<void> Shelf::scan_folder(std::vector<ShelvedModel>& found) {
   for (const models::StoredModel& model : stored) {
     const std::string changed =
         platform::status_of(model.path).value_or(platform::FileStatus()).changed;
-    const std::string version = std::format("{} {} {}", model.bytes, changed, settings);
+    const std::string version = std::to_string(model.bytes) + ' ' + changed + ' ' + settings;
     Seen& seen = seen_[model.path];
     if (seen.version != version) {
       asio::thread_pool worker(1);

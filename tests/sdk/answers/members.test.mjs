@@ -9,12 +9,12 @@ const plain = { aggregates: false };
 const traced = (question, more = {}) => ask(question, { murmur: { trace: true }, ...more });
 
 /** Starts a weak node and two strong ones, of which it knows only the addresses. */
-async function household(t, essay) {
+async function household(t, essay, good = 'good-3b') {
   const peers = [];
   const nodes = {};
   for (const name of ['strong', 'good']) {
     const rules = [{ when: 'Explain', ...essay[name] }, { answer: 'It is 42.' }];
-    const model = name === 'strong' ? 'strong-7b' : 'good-3b';
+    const model = name === 'strong' ? 'strong-7b' : good;
     nodes[name] = await startNode(t, name, ['--script', script(t, model, rules, plain)]);
     peers.push('--peer', `${name}=${nodes[name].url}`);
   }
@@ -57,7 +57,7 @@ test('if the strongest member dies while it writes, the next one continues its t
     strong: { answer: numbers, tokens_per_s: 20 },
     good: { answer: 'and so on.' },
   };
-  const { weak, strong } = await household(t, essay);
+  const { weak, strong } = await household(t, essay, 'good-5b');
   const stream = await weak.client.chat.completions.create(
     ask('Explain why rivers bend.', { stream: true }),
   );

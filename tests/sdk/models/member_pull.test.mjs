@@ -77,7 +77,7 @@ function assertHas(node, name, bytes) {
 
 /** Checks that two stores have the same files and manifests, and no parts. */
 function assertSameStore(node, holder) {
-  const names = (of) => fs.readdirSync(fileOf(of, '')).filter((name) => name !== 'locks');
+  const names = (of) => fs.readdirSync(fileOf(of, '')).filter((it) => !/^(locks|offers)$/.test(it));
   assert.deepEqual(names(node), names(holder));
   for (const name of names(holder)) assertHas(node, name, fs.readFileSync(fileOf(holder, name)));
 }

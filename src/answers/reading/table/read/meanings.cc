@@ -2,7 +2,6 @@
 #include "answers/reading/table/read/meanings.h"
 
 #include <algorithm>
-#include <format>
 
 #include "answers/reading/table/read/steps.h"
 #include "answers/votes/vocabulary.h"
@@ -51,8 +50,8 @@ Meanings::Meanings(const Sheet& sheet) {
   for (const Column& it : sheet.columns) {
     if (!it.use || values_.size() == kValuesMax) { continue; }
     values_.push_back({it.name});
-    asked_ +=
-        std::format("{}: {}; {}; {}\n", it.name.text(), it.texts[1], it.texts[2], it.texts[3]);
+    asked_.append(it.name + ": ").append(it.texts[1]).append("; ").append(it.texts[2]);
+    asked_.append("; ").append(it.texts[3]) += '\n';
     grammar_ += " " + grammar_text(it.name + ":") + R"( (" meter reading" | " amount") "\n\n")";
   }
   if (sheet.dates() == nullptr || std::ranges::none_of(sheet.columns, is_amount)) { return; }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <format>
 
 #include "answers/reading/table/read/meanings.h"
 #include "base/mime.h"
@@ -83,8 +82,8 @@ Prices::Prices(const Sheet& sheet) {
   for (const Column& it : sheet.columns) {
     if (!has_plain_numbers(it) || it.texts.size() < 3) { continue; }
     columns_.push_back(it.name);
-    asked_.append(asked_.empty() ? "" : "\n") +=
-        std::format("{}: {}; {}", it.name.text(), it.texts[1], it.texts[2]);
+    asked_.append(asked_.empty() ? "" : "\n").append(it.name + ": ");
+    asked_.append(it.texts[1]).append("; ").append(it.texts[2]);
   }
   if (columns_.size() < 2 || columns_.size() > kColumnsMax) { columns_.clear(); }
 }
