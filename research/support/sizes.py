@@ -149,9 +149,10 @@ def in_workbook(bench: Bench, rows: int) -> Case:
     data = "".join(f"<row>{''.join(map(cell, row))}</row>" for row in table)
     links = f"{OFFICE}/officeDocument/2006/relationships"
     link = f'<Relationship Id="a" Type="{links}/worksheet" Target="a.xml"/>'
+    sheets = '<sheets><sheet name="Orders" r:id="a"/></sheets>'
     book = zipped(
         {
-            "xl/workbook.xml": f'<workbook xmlns:r="{links}"><sheets><sheet name="Orders" r:id="a"/></sheets></workbook>',
+            "xl/workbook.xml": f'<workbook xmlns:r="{links}">{sheets}</workbook>',
             "xl/_rels/workbook.xml.rels": f"<Relationships>{link}</Relationships>",
             "xl/a.xml": f"<worksheet><sheetData>{data}</sheetData></worksheet>",
         }
@@ -168,10 +169,9 @@ def pdf_of(pages: Iterable[list[str]]) -> bytes:
         )
         objects.append(f"<</Length {len(text)}>>stream\n{text}\nendstream")
         objects.append(f"<</Type/Page/Parent 2 0 R/Contents {len(objects)} 0 R>>")
+    page = "/MediaBox[0 0 595 842]/Resources<</Font<</F 3 0 R>>>>"
     kids = [f"{number} 0 R" for number in range(5, len(objects) + 1, 2)]
-    objects[1] = (
-        f"<</Type/Pages/Kids[{' '.join(kids)}]/Count {len(kids)}/MediaBox[0 0 595 842]/Resources<</Font<</F 3 0 R>>>>>>"
-    )
+    objects[1] = f"<</Type/Pages/Kids[{' '.join(kids)}]/Count {len(kids)}{page}>>"
     file, index = "%PDF-1.4\n", f"xref\n0 {len(objects) + 1}\n0000000000 65535 f \n"
     for number, body in enumerate(objects, 1):
         index += f"{len(file):010} 00000 n \n"

@@ -26,7 +26,7 @@ std::string essay() {
   return text;
 }
 
-/// Node 0 is the head, whose model is far the largest. Everything happens at one instant, so a
+/// Node 0 is the head, whose model is the largest. Everything happens at one instant, so a
 /// request that waits for a time never ends.
 class Household {
  public:
@@ -115,7 +115,7 @@ class Household {
 
  private:
   [[nodiscard]] std::uint64_t parameters(std::size_t node) const {
-    return node == 0 && !aggregates_ ? 70'000'000'000 : 1'000'000'000;
+    return node == 0 && !aggregates_ ? 14'000'000'000 : 8'000'000'000;
   }
   static std::string text_for(std::size_t node, const prompt::Generation& generation) {
     const prompt::Message& last =

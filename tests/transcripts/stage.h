@@ -111,6 +111,7 @@ class Stage {
   // No transcript has documents.
   static void perform(std::size_t /*node*/, const node::ReplyReading& /*reply*/) {}
   static void perform(std::size_t /*node*/, const node::RankTexts& /*order*/) {}
+  static void perform(std::size_t /*node*/, const node::DoWork& /*order*/) {}
   void perform(std::size_t node, const node::ReplyEnd& end);
   void tell_client(std::size_t node, const std::string& name, const node::ReplyEnd& end);
   void tell_asker(std::size_t node, const std::string& name, const node::ReplyEnd& end);

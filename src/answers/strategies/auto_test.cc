@@ -148,7 +148,7 @@ TEST_F(AutoAmongMembers, WithoutAnyWorkingMemberTheRunFails) {
 }
 
 TEST_F(AutoAmongMembers, IfItsOwnEngineFailsMidwayTheNextOneContinuesItsText) {
-  ask(kEssay, {0.7, 0.5});
+  ask(kEssay, {0.7, 0.65});
   ASSERT_EQ(open(), "generate alone");
   say(0, "Water erodes ", at(1s));
   finish(0, EngineFailed);
@@ -253,7 +253,7 @@ TEST_F(AutoAmongMembers, NewModelsAreComparedWithOthers) {
 }
 
 TEST_F(AutoAmongMembers, ACompleteAnswerIsOneAlthoughItsWriterDies) {
-  ask(kEssay, {0.3, 0.7, 0.5});
+  ask(kEssay, {0.3, 0.7, 0.65});
   ASSERT_EQ(open(), "node-2");
   say(0, "Water erodes the outer bank.");
   finish(0, ProposalOutcome::PeerFailed);
@@ -263,7 +263,7 @@ TEST_F(AutoAmongMembers, ACompleteAnswerIsOneAlthoughItsWriterDies) {
 }
 
 TEST_F(AutoAmongMembers, WhoContinuesATextGetsTheTokensThatAreLeft) {
-  ask(kEssay, {0.3, 0.7, 0.5}, {}, {.max_tokens = 100});
+  ask(kEssay, {0.3, 0.7, 0.65}, {}, {.max_tokens = 100});
   ASSERT_EQ(open(), "node-2");
   EXPECT_EQ(run_->task().sampling.max_tokens, 100U);
   say(0, std::string(320, 'x').c_str());  // about 80 tokens
@@ -285,7 +285,7 @@ TEST_F(AutoAmongMembers, AMemberThatOnlySaysThatItWorksIsBelievedForAWhile) {
 TEST_F(AutoAmongMembers, AMemberMayReadALongPromptInSilenceButNotPauseInItsText) {
   std::string question;
   while (question.size() < 30'000) { question += "Explain why rivers bend. "; }
-  ask(question.c_str(), {0.3, 0.7, 0.5});
+  ask(question.c_str(), {0.3, 0.7, 0.65});
   for (Member& member : members_) { member.context_tokens = 32'768; }
   ASSERT_EQ(open(), "node-2");
   note_work(at(1s));
@@ -380,7 +380,7 @@ TEST_F(AutoAmongMembers, APromptThatEndedItsOwnEngineAndAnotherGoesNoFurther) {
 }
 
 TEST_F(AutoAmongMembers, ALoopIsHeldBackAlsoWhenAPeerContinuesItsOwnModel) {
-  ask(kEssay, {0.7, 0.5});
+  ask(kEssay, {0.7, 0.65});
   ASSERT_EQ(open(), "generate alone");
   say(0, "Water erodes. ", at(1s));
   finish(0, EngineFailed);

@@ -14,7 +14,15 @@ import {
   sql,
   storeIn,
 } from '../support/batch_store.mjs';
-import { ask, eventually, freePort, run, scratch, script, startNodeAt } from '../support/murmur.mjs';
+import {
+  ask,
+  eventually,
+  freePort,
+  run,
+  scratch,
+  script,
+  startNodeAt,
+} from '../support/murmur.mjs';
 
 const slow = 60_000;
 const waitsAtTenth = (i) => (i === 10 ? 'wait' : '');
@@ -172,10 +180,12 @@ test('a changed byte in a stored file or text is noticed, and costs only that', 
   let node = await nodeOn(t, data);
   const text = 'x'.repeat(200_000);
   const [harmed, whole] = [await upload(node.client, text), await upload(node.client, text)];
-  const stored = await node.client.responses.create({ model: 'murmur', input: 'Hi', background: true });
+  const { responses } = node.client;
+  const stored = await responses.create({ model: 'murmur', input: 'Hi', background: true });
   const library = (name) => `${node.url}/murmur/library?name=${name}&file=a.txt&stamp=1`;
   await fetch(library('home'), { method: 'POST', body: 'The code is 7391.' });
-  await eventually(async () => (await node.client.responses.retrieve(stored.id)).status === 'completed', 'its end');
+  const hasEnded = async () => (await responses.retrieve(stored.id)).status === 'completed';
+  await eventually(hasEnded, 'its end');
   await node.stop();
   const path = join(storeIn(data), 'contents', harmed.id);
   writeFileSync(path, readFileSync(path).fill('y', 70_000, 70_001));

@@ -111,8 +111,10 @@ test('an offered model that talks nonsense is dropped, but runs if it is named',
   const hub = await hubWith(t, small);
   const file = join(scratch(t), 'nonsense.gguf');
   const sizes = ['--embd', '1024', '--heads', '16', '--ffn', '8192', '--layers', '4'];
-  execFileSync(join(murmur.buildDir, 'bin', 'murmur-tiny-gguf'), ['--out', file, '--type', 'q8_0', ...sizes]);
-  hub.repos['HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF'][`${large}-q4_k_m.gguf`] = readFileSync(file);
+  const tool = join(murmur.buildDir, 'bin', 'murmur-tiny-gguf');
+  execFileSync(tool, ['--out', file, '--type', 'q8_0', ...sizes]);
+  const files = hub.repos['HuggingFaceTB/SmolLM2-1.7B-Instruct-GGUF'];
+  files[`${large}-q4_k_m.gguf`] = readFileSync(file);
   let desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
   await runs(desk, small);
   await desk.stop();

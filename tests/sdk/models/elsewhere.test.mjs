@@ -7,9 +7,11 @@ import test from 'node:test';
 import { familyModel, tensorsOf } from '../support/families.mjs';
 import { Hub, sha256 } from '../support/hub.mjs';
 import { logged } from '../support/lending.mjs';
-import { ask, eventually, freePort, gossipNode, run, scratch, startNode } from '../support/murmur.mjs';
+import * as murmur from '../support/murmur.mjs';
 import { onLoopback } from '../support/opening.mjs';
 import { onTerminal } from '../support/terminal.mjs';
+
+const { ask, eventually, freePort, gossipNode, run, scratch, startNode } = murmur;
 
 function write(path, content) {
   fs.mkdirSync(dirname(path), { recursive: true });
@@ -35,7 +37,8 @@ function addBlob(bytes) {
   return { digest: `sha256:${sha256(bytes)}`, size: bytes.length };
 }
 const manifestOf = (bytes, more = []) => {
-  const layer = ([type, it]) => ({ mediaType: `application/vnd.ollama.image.${type}`, ...addBlob(it) });
+  const prefix = 'application/vnd.ollama.image.';
+  const layer = ([type, it]) => ({ mediaType: prefix + type, ...addBlob(it) });
   const layers = bytes && [['model', bytes], ...more].map(layer);
   return JSON.stringify({ schemaVersion: 2, layers });
 };
@@ -137,8 +140,8 @@ test("a model of Ollama's keeps its system text and parameters beside its base",
   addToOllama(`${library}/plain/latest`, weights);
   const system = ['system', 'Antworte „knapp“. '.repeat(10)];
   addToOllama(`${library}/tutor/latest`, weights, [system, ['params', '{"num_predict":3}']]);
-  const usageOf = async (node, model, more) =>
-    (await node.client.chat.completions.create(ask('Hi', { model, ignore_eos: true, ...more }))).usage;
+  const usageOf = async ({ client }, model, more) =>
+    (await client.chat.completions.create(ask('Hi', { model, ignore_eos: true, ...more }))).usage;
   const plain = await startNode(t, 'plain', ['--model', 'plain']);
   const bare = await usageOf(plain, 'plain', { max_tokens: 5 });
   await plain.stop();
@@ -147,13 +150,15 @@ test("a model of Ollama's keeps its system text and parameters beside its base",
   const own = await usageOf(tutor, 'tutor');
   assert.ok(own.prompt_tokens > bare.prompt_tokens + 150, JSON.stringify([own, bare]));
   assert.equal(own.completion_tokens, 3);
-  assert.equal((await usageOf(tutor, 'plain', { max_tokens: 5 })).prompt_tokens, bare.prompt_tokens);
+  const beside = await usageOf(tutor, 'plain', { max_tokens: 5 });
+  assert.equal(beside.prompt_tokens, bare.prompt_tokens);
 });
 
 test("the folder that is set in Ollama's app is found", async (t) => {
   const home = await newHome(t);
   addToOllama(`${library}/moved/latest`, bytesOf(t, 'llama'));
-  const settings = new DatabaseSync(write(join(home, 'Library/Application Support/Ollama/db.sqlite'), ''));
+  const file = write(join(home, 'Library/Application Support/Ollama/db.sqlite'), '');
+  const settings = new DatabaseSync(file);
   settings.exec(`CREATE TABLE settings AS SELECT '${process.env.OLLAMA_MODELS}' AS models`);
   settings.close();
   delete process.env.OLLAMA_MODELS;
