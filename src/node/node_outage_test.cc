@@ -292,7 +292,7 @@ TEST(NodeOutage, WithoutAModelAndAnybodyToAskTheClientHearsWhyAtOnce) {
 TEST(NodeOutage, TheHeadIsAskedAgainAndItsModelHasLostNoCredit) {
   Household house(2);
   house.start_engines();
-  const moa::Source head{"head", model_key("head", ""), 70'000'000'000};
+  const moa::Source head{"head", model_key("head", ""), 14'000'000'000};
   const auto accuracy = [&] {
     const NodeCore& core = house.core(1);
     return core.reliability()
