@@ -198,7 +198,7 @@ def in_text(question: str, bench: Bench, pages: int) -> Case:
     return bench.asking(bench.file(".txt", text), question, "")
 
 
-def in_library(is_asked: bool, bench: Bench, notes: int) -> Case:  # noqa: FBT001 (for partial)
+def in_library(is_asked: bool, bench: Bench, notes: int) -> Case:
     folder = bench.folder / f"notes{notes}"
     folder.mkdir()
     size = sum(

@@ -197,6 +197,7 @@ bool is_known(const StoredModel& model, const KnownModel& known) {
 
 std::optional<StoredModel> Store::find(std::string_view name) const {
   std::vector<StoredModel> all = models();
+  if (name.ends_with(":latest")) { name = name.substr(0, name.rfind(':')); }  // as Ollama lists it
   const std::string wanted = stem_of(name);
   const auto by_name = std::find_if(all.begin(), all.end(), [&](const StoredModel& model) {
     return is_same_name(model.name, wanted) || is_tag_for(wanted, model.name);

@@ -19,7 +19,7 @@ namespace {
 /// Writes or reads values in sealed pieces. One function lists a file's fields for both.
 class SealedStream {
  public:
-  SealedStream(const StateFile& file, unsigned mode = platform::File::kRead)
+  explicit SealedStream(const StateFile& file, unsigned mode = platform::File::kRead)
       : writes_(mode != platform::File::kRead),
         file_(platform::File::open(file.path, platform::File::kPlain | mode)),
         key_(key_of(file)),

@@ -18,7 +18,7 @@ namespace murmur::openai {
 /// The servers whose fields are known. Each of them ignores a field that it does not have.
 enum class ServerKind {
   Llama,
-  Ollama,       ///< asked in its own API (ollama_backend.h)
+  Ollama,  ///< asked in its own API (ollama_backend.h)
   Vllm,
   LmStudio,
   Mii,

@@ -86,6 +86,10 @@ std::string stand_in(const std::string& folder, const std::vector<std::string>& 
   std::erase_if(files, [&](const auto& it) {
     return models::is_reranker(it.path) || models::is_embedder(it.path) || !fits(it);
   });
+  for (const std::string& name : failed_trials(models::Store(folder))) {
+    const models::KnownModel* const known = models::find_known(name);
+    std::erase_if(files, [&](const auto& it) { return known != nullptr && is_known(it, *known); });
+  }
   const auto largest = std::ranges::max_element(files, {}, &models::StoredModel::bytes);
   return largest == files.end() ? "" : largest->path;
 }

@@ -81,8 +81,8 @@ void limit_this_process(std::uint64_t more_bytes, Duration core_time) {
 
 // Left alone, glibc raises this size up to 32 MB, and keeps what lies below it.
 void return_freed_memory() {
-  ::mallopt(M_MMAP_THRESHOLD, 256 << 10);
-}  // NOLINT(concurrency-mt-unsafe)
+  ::mallopt(M_MMAP_THRESHOLD, 256 << 10);  // NOLINT(concurrency-mt-unsafe): at the node's start
+}
 
 void name_this_thread(const char* name) { (void)::pthread_setname_np(::pthread_self(), name); }
 

@@ -52,8 +52,8 @@ struct Choices {
 struct Meter {
   static constexpr std::uint32_t kFirst = UINT32_MAX;
   std::vector<std::uint32_t> previous;  ///< for each row, that of the reading before it, or kFirst
-  std::vector<std::uint32_t> falls;                 ///< the rows that are below that one
-  std::size_t time = 0;                             ///< a column, as is the next
+  std::vector<std::uint32_t> falls;     ///< the rows that are below that one
+  std::size_t time = 0;                 ///< a column, as is the next
   std::size_t use = 0;
   double total = 0;
 };

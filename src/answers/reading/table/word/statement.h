@@ -36,9 +36,9 @@ class Statement {
 
   std::string question_;
   std::string_view language_;
-  std::vector<Outcome::Value> values_;   // that the sentence must have, in this order
-  std::vector<std::string> names_;       // the comparable() texts of the result
-  Texts rivals_;                         // all those of their column
+  std::vector<Outcome::Value> values_;  // that the sentence must have, in this order
+  std::vector<std::string> names_;      // the comparable() texts of the result
+  Texts rivals_;                        // all those of their column
   std::string result_;
   std::string facts_;  // the result with the names of its columns
   std::string known_;  // the question, the headers and first rows
