@@ -75,9 +75,10 @@ function assertHas(node, name, bytes) {
   assert.ok(fs.readFileSync(fileOf(node, name)).equals(bytes), `${name} has the right bytes`);
 }
 
+const names = (of) => fs.readdirSync(fileOf(of, '')).filter((it) => !/^(locks|offers)$/.test(it));
+
 /** Checks that two stores have the same files and manifests, and no parts. */
 function assertSameStore(node, holder) {
-  const names = (of) => fs.readdirSync(fileOf(of, '')).filter((it) => !/^(locks|offers)$/.test(it));
   assert.deepEqual(names(node), names(holder));
   for (const name of names(holder)) assertHas(node, name, fs.readFileSync(fileOf(holder, name)));
 }
@@ -219,7 +220,7 @@ test('without a word from the hub, the manifest of a member decides', async (t) 
   const damaged = await pullWith(url);
   assert.equal(damaged.code, 1);
   assert.match(damaged.stderr, /from anna: its copy is damaged.*\nmurmur pull: .*cannot connect/);
-  assert.deepEqual(fs.readdirSync(fileOf(ben, '')), ['locks']);
+  assert.deepEqual(names(ben), []);
 });
 
 test('after a failure the next member is asked, and then the hub', async (t) => {
