@@ -25,7 +25,8 @@ async function pull(t, data, name, files = embedderFiles('bert')) {
   const hub = await Hub.start(t, { [`acme/${name}`]: files });
   const env = { HF_ENDPOINT: hub.url, HF_TOKEN: '', HF_HOME: data, XDG_DATA_HOME: data };
   const pulled = await run(['pull', `acme/${name}`, '--data', data], { env });
-  const stored = readdirSync(join(data, 'models')).filter((file) => file !== 'locks');
+  const isModel = (it) => !/^(locks|offers)$/.test(it);
+  const stored = readdirSync(join(data, 'models')).filter(isModel);
   return { ...pulled, stored };
 }
 

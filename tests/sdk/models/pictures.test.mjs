@@ -24,7 +24,8 @@ const photo = readFileSync(pathOf('orientation-1.jpg'));
 const urlOf = (bytes) => `data:image/jpeg;base64,${bytes.toString('base64')}`;
 const question = { type: 'text', text: 'What is this?' };
 const showing = (url) => [{ type: 'image_url', image_url: { url } }, question];
-const filesIn = (data) => readdirSync(join(data, 'models')).filter((it) => it !== 'locks');
+const isModel = (it) => !/^(locks|offers)$/.test(it);
+const filesIn = (data) => readdirSync(join(data, 'models')).filter(isModel);
 
 async function post(node, path, body) {
   const headers = { 'Content-Type': 'application/json' };

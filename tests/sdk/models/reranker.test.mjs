@@ -24,7 +24,8 @@ async function setUp(t, files) {
   const data = scratch(t);
   const env = { HF_ENDPOINT: hub.url, HF_TOKEN: '', HF_HOME: data, XDG_DATA_HOME: data };
   const murmur = (...args) => run([...args, '--data', data], { env });
-  const stored = () => readdirSync(join(data, 'models')).filter((name) => name !== 'locks');
+  const isModel = (it) => !/^(locks|offers)$/.test(it);
+  const stored = () => readdirSync(join(data, 'models')).filter(isModel);
   return { hub, data, murmur, stored, file: join(data, 'models', 'ranker.gguf') };
 }
 
