@@ -118,6 +118,13 @@ asio::awaitable<error_code> Connection::connect(Address address) {
   if (ec) { co_return ec; }
   const auto [connected] = co_await socket_.async_connect(address, kNoThrow);
   if (connected) { co_return connected; }
+  // If nothing listens on a port of this machine, the system may choose that very port for our
+  // end, and TCP then connects the socket to itself. A reset leaves the port free for its server.
+  if (endpoint_.socket_path.empty() && socket_.local_endpoint(ec) == address) {
+    socket_.set_option(asio::socket_base::linger(true, 0), ec);
+    socket_.close(ec);
+    co_return asio::error::connection_refused;
+  }
   // Another user may have got the port that the server had announced.
   if (!local_key_.empty() && !platform::is_own_user(static_cast<int>(socket_.native_handle()))) {
     socket_.close(ec);

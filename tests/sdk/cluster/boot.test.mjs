@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -72,9 +73,14 @@ test('a node waits for a name, and stops without an error meanwhile', { skip }, 
 });
 
 test('a node waits for a worker of --rpc', { skip }, async (t) => {
+  // At first its connections can only come from the worker's own port, and so reach themselves.
+  const range = '/proc/sys/net/ipv4/ip_local_port_range';
+  const usual = readFileSync(range);
+  writeFileSync(range, '31052 31052');
   const model = ['--model', tinyModel(1), '--threads', '1'];
-  const node = begin(t, 'serve', '--port', '0', ...model, '--rpc', '127.0.0.1:50052');
-  await node.says(/--rpc 127\.0\.0\.1:50052: cannot connect.*; waiting for it/);
-  begin(t, 'engine', '--rpc-worker', '--port', '50052', '--threads', '1');
+  const node = begin(t, 'serve', '--port', '8411', ...model, '--rpc', '127.0.0.1:31052');
+  await node.says(/--rpc 127\.0\.0\.1:31052: cannot connect.*; waiting for it/);
+  writeFileSync(range, usual);
+  begin(t, 'engine', '--rpc-worker', '--port', '31052', '--threads', '1');
   await node.says(/listening on/);
 });
