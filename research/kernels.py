@@ -86,7 +86,7 @@ def by_node(murmur: pathlib.Path, model: pathlib.Path, args: argparse.Namespace)
 
 def by_peer(args: argparse.Namespace, model: pathlib.Path, depth: int, flags: str) -> list[Json]:
     context = max(depth, PROMPT_TOKENS) + PROMPT_TOKENS  # its warm-up needs two steps
-    words = [args.bench, "-m", model, "-t", args.threads, "-c", context, *flags.split()]
+    words = [args.bench.resolve(), "-m", model.resolve(), "-t", args.threads, "-c", context, *flags.split()]
     words += ["-ub", PROMPT_TOKENS, "-n", ANSWER_TOKENS, "--no-mmap", "--warmup-batch"]
     words += ["--sweep-stride", depth // PROMPT_TOKENS or 2, "--output-format", "jsonl"]
     printed = subprocess.run(
@@ -95,6 +95,7 @@ def by_peer(args: argparse.Namespace, model: pathlib.Path, depth: int, flags: st
         text=True,
         check=True,
         env=os.environ | HUGE_PAGES,
+        cwd=program.BUILD,  # it leaves a log there
     )
     lines = (printed.stdout + printed.stderr).splitlines()
     rows = [json.loads(it) for it in lines if it.startswith('{"n_kv_max"')]
