@@ -80,7 +80,7 @@ prompt::Delta Run::checked(Attempt& attempt, prompt::Delta delta, Instant now) c
   TaskState& state = *attempt.state;
   if (plan_.formed && state.is_shown()) { return delta; }
   // Code reads the replies about documents, so it must not take thoughts for them.
-  if (plan_.documents) { state.thought_tags.apply(delta); }
+  if (plan_.documents) { state.thought_tags.apply(delta.text, delta.reasoning); }
   if (state.is_shown() && state.task.form) {
     if (state.opening.size() < kOpeningPiecesMax && !delta.text.empty()) {
       state.opening.push_back({delta.text, delta.odds.empty() ? 1 : delta.odds[0].probability});

@@ -205,6 +205,54 @@ TEST_F(RemoteEngineTest, SendsVllmNoUnsupportedFieldsAndCountsWithIt) {
   EXPECT_TRUE(server_->last("POST /v1/chat/completions ")->says("short"));
 }
 
+/// A vLLM with its default flags and a template like Qwen3.5's. Its answer ends with `reason`.
+FakeServer::Handler thinking_vllm(const std::string& reason) {
+  return [reason](const FakeRequest& request) {
+    const bool is_off = request.says(R"("enable_thinking":false)");
+    if (request.says("image_url") || request.says(R"("tools")") ||
+        request.says("thinking_token_budget")) {
+      return reply("400 Bad Request", R"({"error":{"message":"a flag is missing","code":400}})");
+    }
+    if (request.says("return_token_strs")) {
+      return ok(is_off ? R"({"token_strs":["Hi","<think>","</think>"]})"
+                       : R"({"token_strs":["Hi","<think>"]})");
+    }
+    if (!request.is("POST /v1/chat/completions ")) { return vllm(request); }
+    const std::string text = is_off ? "Hello" : "Hm.</think> Hello";
+    return events({R"({"choices":[{"index":0,"delta":{"content":")" + text + R"("}}]})",
+                   R"({"choices":[{"index":0,"delta":{},"finish_reason":")" + reason + R"("}]})",
+                   "[DONE]"});
+  };
+}
+
+TEST_F(RemoteEngineTest, LearnsWhatVllmsFlagsAndTemplateAllow) {
+  serve(thinking_vllm("stop"));
+  ASSERT_EQ(launch(), "");
+  EXPECT_TRUE(sink_.ready[0].lacks_tools);
+  EXPECT_FALSE(sink_.ready[0].sees);
+  EXPECT_TRUE(logged("--reasoning-parser"));
+  EXPECT_EQ(run(kFirst, chat("Why?")).text(), "Hello");
+  EXPECT_TRUE(server_->last("POST /v1/chat/completions ")->says(R"("enable_thinking":false)"));
+  const prompt::Sampling asked{.template_fields = R"("thinking_budget_tokens":100)"};
+  EXPECT_EQ(run(kSecond, chat("Why?", asked)).text(), "Hello");
+  EXPECT_FALSE(server_->last("POST /v1/chat/completions ")->says(R"("enable_thinking":false)"));
+}
+
+TEST_F(RemoteEngineTest, FailsAnAnswerThatTheServerHasAborted) {
+  serve(thinking_vllm("abort"));
+  ASSERT_EQ(launch(), "");
+  EXPECT_NE(run(kFirst, chat("Why?")).failure(), nullptr);
+  EXPECT_NE(run(kSecond, plain(R"({"model":"local","messages":[]})")).failure(), nullptr);
+}
+
+TEST_F(RemoteEngineTest, CountsAnAnswerAsCutIfItsReasonIsUnknown) {
+  serve(thinking_vllm("repetition"));
+  ASSERT_EQ(launch(), "");
+  const auto* const end = run(kFirst, chat("Why?")).done();
+  ASSERT_NE(end, nullptr);
+  EXPECT_EQ(end->finish, prompt::FinishReason::Length);
+}
+
 TEST_F(RemoteEngineTest, IsNotMisledByLmStudiosStatus200ForEveryPath) {
   serve(lm_studio);
   ASSERT_EQ(launch(), "");

@@ -10,6 +10,7 @@
 #include "base/numbers.h"
 #include "base/text.h"
 #include "engine/llama_api.h"
+#include "engine/vllm_probes.h"
 
 namespace murmur::engine {
 namespace asio = boost::asio;
@@ -220,6 +221,7 @@ class Discovery {
     found_.health_path = "/health";
     const bool counts = co_await can_count(Counting::Vllm);
     if (counts) { found_.traits.counting = Counting::Vllm; }
+    co_await probe_vllm(client_, found_);
   }
 
   /// Ollama reports the context of loaded models only; otherwise it is in the model's settings.

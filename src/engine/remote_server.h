@@ -28,8 +28,8 @@ struct RemoteServer {
   std::vector<std::string> lacks;  ///< missing features, one line each, for the log
 };
 
-/// Identifies the server and its features by requests that generate nothing. The error is one line
-/// for users; it is Busy while the server loads.
+/// Identifies the server and its features. The error is one line for users; it is Busy while the
+/// server loads.
 [[nodiscard]] boost::asio::awaitable<Result<RemoteServer>> discover(net::HttpClient& client,
                                                                     RemoteOptions options);
 

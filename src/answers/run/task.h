@@ -12,13 +12,13 @@
 #include "answers/language/support.h"
 #include "answers/prompt/generation.h"
 #include "answers/run/answer_gate.h"
-#include "answers/run/thought_tags.h"
 #include "answers/sums/checker.h"
 #include "answers/trace/trace.h"
 #include "answers/trust/panel.h"
 #include "base/failure.h"
 #include "base/ids.h"
 #include "base/say.h"
+#include "base/thought_tags.h"
 #include "base/time.h"
 
 namespace murmur::moa {

@@ -1,6 +1,7 @@
 #include "api/backends/engine_event.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "api/chat/overflow.h"
@@ -20,11 +21,6 @@ std::optional<std::uint32_t> tokens(const Field& field) { return field.count(0, 
 
 bool has_text(const Field& field) { return field.is_text() && !field.text()->empty(); }
 
-prompt::FinishReason finish_named(std::optional<std::string_view> reason) {
-  const bool is_cut = reason == "length" || reason == "limit" || reason == "max_tokens";
-  return is_cut ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
-}
-
 void read_decode_time(const Field& timings, EngineEvent& event) {
   const auto ms = timings["predicted_ms"].number(0, kTimingMsMax);
   if (ms) { event.decode_time = from_seconds(*ms * 1e-3); }
@@ -34,9 +30,7 @@ EngineEvent read_text(const Field& root) {
   EngineEvent event;
   const Field choice = root["choices"].first();
   event.has_text = has_text(choice["text"]);
-  if (choice["finish_reason"].exists()) {
-    event.finish = finish_named(choice["finish_reason"].if_text());
-  }
+  event.finish = finish_named(choice["finish_reason"].if_text().value_or(""));
   event.prompt_tokens = tokens(root["usage"]["prompt_tokens"]);
   event.completion_tokens = tokens(root["usage"]["completion_tokens"]);
   return event;
@@ -48,7 +42,7 @@ EngineEvent read_native(const Field& root) {
   EngineEvent event;
   event.has_text = has_text(root["content"]);
   if (root["stop"].boolean().value_or(true)) {
-    event.finish = finish_named(root["stop_type"].if_text());
+    event.finish = finish_named(root["stop_type"].if_text().value_or("stop"));
     event.prompt_tokens = tokens(root["tokens_evaluated"]);
     event.completion_tokens = tokens(root["tokens_predicted"]);
   }
@@ -66,7 +60,7 @@ EngineEvent read_message_event(const Field& root) {
     event.prompt_tokens = fresh.value_or(0) + cached.value_or(0);
   }
   if (type == "message_delta") {
-    event.finish = finish_named(root["delta"]["stop_reason"].if_text());
+    event.finish = finish_named(root["delta"]["stop_reason"].if_text().value_or(""));
     event.completion_tokens = tokens(root["usage"]["output_tokens"]);
   }
   return event;
@@ -88,6 +82,15 @@ EngineEvent read_event(ApiFormat api_format, const Field& root) {
 }
 
 }  // namespace
+
+std::optional<prompt::FinishReason> finish_named(std::string_view reason) {
+  constexpr auto kWhole =
+      std::to_array<std::string_view>({"stop", "tool_calls", "function_call", "end_turn",
+                                       "tool_use", "stop_sequence", "eos", "eos_token", "word"});
+  if (reason.empty() || reason == "abort" || reason == "error") { return std::nullopt; }
+  return std::ranges::contains(kWhole, reason) ? prompt::FinishReason::Stop
+                                               : prompt::FinishReason::Length;
+}
 
 Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,
                                        std::string_view json) {

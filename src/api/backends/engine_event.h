@@ -25,6 +25,10 @@ struct EngineEvent {
   std::optional<ApiError> error;
 };
 
+/// Returns how an answer has ended, by the reason that a server gives. Only a reason that is known
+/// to mean so makes it whole. Empty: the server has broken it off, or gives no reason.
+[[nodiscard]] std::optional<prompt::FinishReason> finish_named(std::string_view reason);
+
 /// Parses one event; `name` is its name, usually empty. Requires ApiFormat::Text, Native or
 /// Messages; parse_chunk() reads those of chats. The error says what is wrong.
 [[nodiscard]] Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,

@@ -210,6 +210,25 @@ MemberEdit named_choice_as_required(const Field& body) {
   return names && body["tools"].is_list() ? only_allowed_tools(body) : MemberEdit();
 }
 
+/// Marks the tools of a demanded call as strict, unless they say otherwise. Without that, vLLM
+/// lets the model write any arguments.
+MemberEdit demanded_tools_as_strict(const Field& body) {
+  const Field choice = body["tool_choice"];
+  const bool demands = choice.if_text() == "required" || choice.child("function").exists();
+  if (!demands || !body["tools"].is_list()) { return {}; }
+  JsonWriter tools;
+  tools.begin_array();
+  for (const Field& tool : body["tools"].entries()) {
+    const Field function = tool.child("function");
+    MemberEdit edit;
+    if (function.is_object() && !function["strict"].exists()) {
+      edit.set("function", MemberEdit().set("strict", "true").apply(function.json()));
+    }
+    tools.raw(edit.empty() ? tool.json() : edit.apply(tool.json()));
+  }
+  return MemberEdit().set("tools", tools.end_array().take());
+}
+
 /// Offers no tools if `tool_choice` is "none". They stay if the answer has a schema: it may be that
 /// of a call (calls/forced_call.h).
 MemberEdit drop_unwanted_tools(const Field& body) {
@@ -326,9 +345,9 @@ constexpr std::array<Rewrite, 7> kOllamaRewrites{
     limit_as_max_tokens, penalty_as_repeat,   drop_idle_window,  schema_as_format,
     narrow_tools,        drop_unwanted_tools, thinking_as_effort};
 constexpr std::array<Rewrite, 9> kVllmRewrites{
-    drop_raw,         limit_as_max_tokens,  penalty_as_repetition,
-    drop_idle_window, schema_as_format,     grammar_as_structured_outputs,
-    narrow_tools,     thinking_as_argument, budget_as_token_budget};
+    drop_raw,         limit_as_max_tokens,      penalty_as_repetition,
+    drop_idle_window, schema_as_format,         grammar_as_structured_outputs,
+    narrow_tools,     demanded_tools_as_strict, thinking_as_argument};
 constexpr std::array<Rewrite, 9> kLmStudioRewrites{
     drop_raw,         limit_as_max_tokens,      penalty_as_repeat,
     drop_idle_window, schema_as_format,         any_json_as_schema,
@@ -418,6 +437,9 @@ Result<std::string, Failure> in_dialect(std::string body, ApiFormat api_format,
   RewrittenBody rewritten(std::move(body));
   if (!dialect.may_think) { rewritten.apply(drop_thinking); }
   for (const Rewrite rewrite : rules.rewrites) { rewritten.apply(rewrite); }
+  if (dialect.kind == ServerKind::Vllm && !dialect.loose_thoughts) {
+    rewritten.apply(budget_as_token_budget);
+  }
   if (dialect.kind != ServerKind::Unknown) { refuse_unread(rewritten.root(), api_format, rules); }
   if (const auto& problem = rewritten.problem()) {
     return Failure{FailureKind::BadRequest, problem->message};
@@ -558,6 +580,25 @@ std::string with_thinking_settled(std::string body, ThinkingControl control, boo
   return edit.empty() || reader.problem() ? body : edit.apply(body);
 }
 
+namespace {
+
+/// Prepares for the thoughts of a server that sends them as text.
+void expect_loose_thoughts(const std::string& body, const ServerDialect& dialect,
+                           ChunkMender& mender) {
+  JsonReader reader(body, kTranslationLimits);
+  const Field root = reader.root();
+  // A form binds the first token already, and a begun answer gets no opening tag.
+  const bool has_no_thoughts =
+      root["structured_outputs"].exists() || root["continue_final_message"].json() == "true" ||
+      root["response_format"].child("type").if_text().value_or("text") != "text";
+  if (has_no_thoughts || root["n"].if_number() > 1) { return; }
+  const ThinkingControl control = dialect.loose_thoughts.value_or(ThinkingControl());
+  mender.part_thoughts(dialect.opens_thoughts &&
+                       (!control.switches || would_think(body, control, true)));
+}
+
+}  // namespace
+
 Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
                                                    const ServerDialect& dialect,
                                                    const Stamp& stamp) {
@@ -575,6 +616,11 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
     if (!body) { return body.error(); }
     request.path = ollama_route(format);
     ollama_.emplace(format, stamp.id, stamp.now_s);
+  } else if (dialect.kind != ServerKind::Llama && is_completion) {
+    mender_.emplace();
+    if (dialect.loose_thoughts && format == ApiFormat::Chat) {
+      expect_loose_thoughts(*body, dialect, *mender_);
+    }
   }
   request.body = *std::move(body);
   if (request.keep_alive && request.path.starts_with("/api/")) {
@@ -585,7 +631,8 @@ Result<PlainRequest, Failure> ServerAdapter::adapt(PlainRequest request,
 }
 
 std::vector<std::string> ServerAdapter::events_of(std::string_view event) {
-  return ollama_ ? ollama_->of(event) : std::vector{std::string(event)};
+  if (ollama_) { return ollama_->of(event); }
+  return {mender_ ? mender_->mended(event) : std::string(event)};
 }
 
 std::string ServerAdapter::refusal_of(std::string body, unsigned status) const {

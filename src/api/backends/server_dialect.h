@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/backends/chunk_mender.h"
 #include "api/chat/chat_request.h"
 #include "api/json/json_reader.h"
 #include "api/ollama/ollama_backend.h"
@@ -25,12 +26,23 @@ enum class ServerKind {
   Unknown,  ///< gets the client's fields as they are
 };
 
+/// What a request can do about the thinking of a server's model.
+struct ThinkingControl {
+  bool switches = false;         ///< switch it on and off
+  bool bounds = false;           ///< end the thoughts after a number of tokens
+  bool is_off_at_first = false;  ///< the template leaves it off unless it is switched on
+  bool is_always_on = false;
+};
+
 /// Says which fields of a request a server reads, and under which names.
 struct ServerDialect {
   ServerKind kind = ServerKind::Llama;
   /// False if the model is known not to think. Fields about thinking then ask for nothing, but the
   /// server would refuse them.
   bool may_think = true;
+  /// Set for a vLLM without a parser for thoughts. It sends them as text, and refuses a budget.
+  std::optional<ThinkingControl> loose_thoughts = {};
+  bool opens_thoughts = false;  ///< the template writes their opening tag into the prompt
 };
 
 /// Returns the body of a chat completion or an older completion with the fields that this server
@@ -39,13 +51,6 @@ struct ServerDialect {
 [[nodiscard]] Result<std::string, Failure> in_dialect(std::string body, ApiFormat api_format,
                                                       const ServerDialect& dialect);
 
-/// What a request can do about the thinking of a server's model.
-struct ThinkingControl {
-  bool switches = false;         ///< switch it on and off
-  bool bounds = false;           ///< end the thoughts after a number of tokens
-  bool is_off_at_first = false;  ///< the template leaves it off unless it is switched on
-  bool is_always_on = false;
-};
 /// Returns what llama-server can do with a model that has this chat template.
 [[nodiscard]] ThinkingControl thinking_control_of(std::string_view chat_template);
 
@@ -100,6 +105,7 @@ class ServerAdapter {
 
  private:
   std::optional<OllamaChunks> ollama_;
+  std::optional<ChunkMender> mender_;
 };
 
 }  // namespace murmur::openai

@@ -80,6 +80,9 @@ TEST(ServerDialect, AChoiceOfToolsNarrowsTheOfferIfTheServerHasNoSuchChoice) {
       {LmStudio, both + R"("tool_choice":)" + add, only_add + R"("tool_choice":"required")"},
       {Llama, both + allowed, only_add + R"("tool_choice":"auto")"},
       {Vllm, both + allowed, only_add + R"("tool_choice":"auto")"},
+      {Vllm, only_add + R"("tool_choice":"required")",
+       R"("tools":[{"type":"function","function":{"name":"add","strict":true}}],)"
+       R"("tool_choice":"required")"},
       {Ollama, both + R"("tool_choice":"none")", ""},
   });
 }

@@ -32,9 +32,7 @@ std::string read_model(const Field& field) {
 }
 
 std::optional<prompt::FinishReason> read_finish(const Field& field) {
-  const std::optional<std::string_view> reason = field.text();
-  if (!reason || reason->empty()) { return std::nullopt; }
-  return *reason == "length" ? prompt::FinishReason::Length : prompt::FinishReason::Stop;
+  return finish_named(field.text().value_or(""));
 }
 
 std::uint32_t read_tokens(const Field& field) { return field.count(0, kTokensMax).value_or(0); }

@@ -71,8 +71,11 @@ TEST(Chunk, ReadsTheFinishReason) {
     return read(R"({"choices":[{"delta":{},"finish_reason":)" + reason + "}]}").finish;
   };
   EXPECT_EQ(finish("null"), std::nullopt);
-  EXPECT_EQ(finish("\"length\""), prompt::FinishReason::Length);
-  for (const char* reason : {"\"stop\"", "\"tool_calls\"", "\"content_filter\"", "\"eos\""}) {
+  EXPECT_EQ(finish("\"abort\""), std::nullopt);
+  for (const char* reason : {"\"length\"", "\"content_filter\"", "\"repetition\""}) {
+    EXPECT_EQ(finish(reason), prompt::FinishReason::Length) << reason;
+  }
+  for (const char* reason : {"\"stop\"", "\"tool_calls\"", "\"eos\""}) {
     EXPECT_EQ(finish(reason), prompt::FinishReason::Stop) << reason;
   }
 }

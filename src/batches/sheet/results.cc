@@ -153,7 +153,8 @@ Answer answer_in(const openai::Field& body) {
     const std::string message = text_if_any(body.child("error").child("message"));
     return {Answer::State::Failed, message.empty() ? "the response has no answer" : message};
   }
-  const bool is_cut = text_if_any(choice.child("finish_reason")) == "length";
+  const std::string reason = text_if_any(choice.child("finish_reason"));
+  const bool is_cut = reason == "length" || reason == "content_filter";
   return {is_cut ? Answer::State::CutOff : Answer::State::Done,
           text_if_any(choice.child("message").child("content")), text_if_any(body.child("model"))};
 }

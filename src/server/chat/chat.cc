@@ -404,7 +404,11 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   const bool runs = plan || (is_here && !place.files.empty());
   // Only a chat completion can have a budget for thoughts that leaves room for the answer.
   const bool may_think = place.service->status().thinks;
-  if (!runs && !(is_here && (is_always || may_think || may_need_translation(request.body)))) {
+  // vLLM's own route fails on a budget that its model does not need.
+  const bool has_budget =
+      may_think || (place.service->status().has_foreign_cache &&
+                    sent.root().child("thinking").child("budget_tokens").exists());
+  if (!runs && !(is_here && (is_always || has_budget || may_need_translation(request.body)))) {
     return std::nullopt;
   }
   if (openai::is_ollama(api_format)) {
@@ -434,7 +438,7 @@ std::optional<Result<ActiveChat, Response>> start_translated(const Request& requ
   const bool is_chat = format == openai::ApiFormat::Chat;
   const auto good = is_chat ? body.check_messages() : Result<void, openai::ApiError>();
   if (!good) { return error_response(good.error(), api_format); }
-  if (!is_always && !may_think && !needs_translation(body.root())) { return std::nullopt; }
+  if (!is_always && !has_budget && !needs_translation(body.root())) { return std::nullopt; }
 
   ActiveChat active;
   active.reply = reply_to(api, *asked, model, place);

@@ -1,20 +1,20 @@
-#include "answers/run/thought_tags.h"
+#include "base/thought_tags.h"
 
 #include <gtest/gtest.h>
 
-namespace murmur::moa {
+namespace murmur {
 namespace {
 
 std::string thoughts_and_text(const std::string& written, std::size_t piece_bytes) {
   ThoughtTags tags;
-  prompt::Delta all;
+  std::string thoughts;
+  std::string text;
   for (std::size_t at = 0; at < written.size(); at += piece_bytes) {
-    prompt::Delta piece{.text = written.substr(at, piece_bytes)};
-    tags.apply(piece);
-    all.reasoning += piece.reasoning;
-    all.text += piece.text;
+    std::string piece = written.substr(at, piece_bytes);
+    tags.apply(piece, thoughts);
+    text += piece;
   }
-  return all.reasoning + "|" + all.text + tags.rest();
+  return thoughts + "|" + text + tags.rest();
 }
 
 TEST(ThoughtTags, AreFoundOnlyAtTheStartHoweverTheTextIsCut) {
@@ -26,4 +26,4 @@ TEST(ThoughtTags, AreFoundOnlyAtTheStartHoweverTheTextIsCut) {
 }
 
 }  // namespace
-}  // namespace murmur::moa
+}  // namespace murmur

@@ -3,15 +3,14 @@
 #include <cstdint>
 #include <string>
 
-#include "answers/prompt/generation.h"
-
-namespace murmur::moa {
+namespace murmur {
 
 /// Takes the thoughts out of a text that begins with <think>, as some servers send it.
 class ThoughtTags {
  public:
-  /// Moves thoughts from the piece's text to its reasoning. It holds back what may begin a tag.
-  void apply(prompt::Delta& piece);
+  /// Moves thoughts from a piece of the text to the end of `thoughts`. It holds back what may begin
+  /// a tag.
+  void apply(std::string& text, std::string& thoughts);
   /// Returns the text that it still holds, after the last piece.
   [[nodiscard]] std::string rest() const { return place_ == Place::Start ? held_ : ""; }
 
@@ -22,4 +21,4 @@ class ThoughtTags {
   std::string held_;
 };
 
-}  // namespace murmur::moa
+}  // namespace murmur
