@@ -142,7 +142,6 @@ struct Tuning {
     std::size_t waves_best = 12;
     /// A question with less than this share of its words in the documents may be foreign to them.
     double words_known = 0.6;
-    double rank_cost = 0.3;  ///< of each place in the search's order, beside a judgement
 
     // Reading everything.
     /// The parts in one job. More: fewer notes to write, but a reader overlooks more.
@@ -155,8 +154,7 @@ struct Tuning {
     std::size_t list_citations = 20;
 
     // Supervisors.
-    std::size_t job_parts = 4;     ///< that are judged for one job, at least
-    std::size_t job_extracts = 2;  ///< the best of them, from which readers answer
+    std::size_t job_waves = 2;  ///< that are read for one job; more readers read one each
   } reading;
 
   /// The trade between a good answer and a quick one, for one Effort.

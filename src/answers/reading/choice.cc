@@ -12,12 +12,6 @@ namespace murmur::moa {
 namespace {
 
 /// Returns what the readers of everything are asked for. A schema is filled from a list.
-Request request_to_readers(const Inquiry& inquiry) {
-  const Request request = inquiry.wish().request;
-  if (request == Request::Summary || request == Request::List) { return request; }
-  return inquiry.documents().fields.empty() ? Request::Fact : Request::List;
-}
-
 class Choosing final : public Machine {
  public:
   explicit Choosing(bool reads_all) : reads_all_(reads_all) {}
@@ -75,6 +69,12 @@ class Refusing final : public Machine {
 };
 
 }  // namespace
+
+Request request_to_readers(const Inquiry& inquiry) {
+  const Request request = inquiry.wish().request;
+  if (request == Request::Summary || request == Request::List) { return request; }
+  return inquiry.documents().fields.empty() ? Request::Fact : Request::List;
+}
 
 std::unique_ptr<Machine> refusal_to_read(const Inquiry& inquiry) {
   const auto is_too_long = [](const auto& it) {

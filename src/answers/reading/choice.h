@@ -29,11 +29,13 @@ namespace murmur::moa {
 /// null.
 [[nodiscard]] std::unique_ptr<Machine> refusal_to_read(const Inquiry& inquiry);
 
-/// Has the members read everything. They write notes for a Fact or a Summary, or items for a List.
-[[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request);
-/// Does the same with these readers, who get `job` in place of the client's question.
+/// Returns whether readers should look for a Fact, a List or a Summary.
+[[nodiscard]] Request request_to_readers(const Inquiry& inquiry);
+
+/// Has these readers read everything, or else all members that can. They write notes for a Fact or
+/// a Summary, or items for a List.
 [[nodiscard]] std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request,
-                                                std::string job, std::vector<Member> readers);
+                                                std::vector<Member> readers = {});
 
 /// Has code count Mentions or Words.
 [[nodiscard]] std::unique_ptr<Machine> count(InquiryPtr inquiry, Request request);

@@ -257,7 +257,13 @@ Job searching(std::string_view question) {
   return {about(question,
                 "The text is not enough. Write only a few keywords, in the language of the text, "
                 "to search for the missing fact."),
-          kSearchTokens, grammar_form("root ::= [^\\n]+")};
+          // Without this beginning, a model spends its few tokens on a preamble.
+          kSearchTokens, grammar_form(R"(root ::= "Keywords: " [^\n]+)")};
+}
+
+std::string keywords_of(std::string_view reply) {
+  constexpr std::string_view kLabel = "Keywords:";
+  return folded(reply.substr(reply.starts_with(kLabel) ? kLabel.size() : 0));
 }
 
 std::string final_question(std::string_view question, std::string_view language) {

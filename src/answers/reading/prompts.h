@@ -68,6 +68,7 @@ class Allowances {
 [[nodiscard]] Job answering(std::string_view question);
 /// Asks what has to be searched for next.
 [[nodiscard]] Job searching(std::string_view question);
+[[nodiscard]] std::string keywords_of(std::string_view reply);
 
 /// Returns the client's question with the instruction for the answer that it will see.
 /// `language` is that of the files.

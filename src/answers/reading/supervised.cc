@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "answers/helpers/candidates.h"
+#include "answers/language/sentences.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
@@ -15,16 +16,14 @@
 namespace murmur::moa {
 namespace {
 
-constexpr std::string_view kFindJob = "FIND:";
-constexpr std::string_view kListJob = "LIST:";
-constexpr std::string_view kSummaryJob = "SUMMARIZE:";
+constexpr std::string_view kJobLabel = "ASK:";
 constexpr std::uint32_t kJobTokens = 48;
 
-std::string jobs_grammar(std::size_t jobs_max, bool offers_all, bool may_end) {
-  const std::string kinds = offers_all ? R"(("FIND: " | "LIST: " | "SUMMARIZE: "))" : R"("FIND: ")";
+std::string jobs_grammar(std::size_t jobs_max, bool may_end) {
   std::string jobs = "job";
   for (std::size_t i = 1; i < jobs_max; ++i) { jobs += R"( ("\n" job)?)"; }
-  return "root ::= " + jobs + (may_end ? R"( | "DONE")" : "") + "\njob ::= " + kinds + "[^\\n]+";
+  return "root ::= " + std::string(may_end ? R"("Yes" | "No\n" )" : "") + jobs + "\n" +
+         R"(job ::= "ASK: " [^\n?？؟]+ [?？؟])";
 }
 
 /// Returns the newest extracts that fit the supervisor's context.
@@ -81,6 +80,9 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
   const std::size_t notes = inquiry_->report.notes.size();
   readers_ = readers_for(*inquiry_, run, false);
   std::erase_if(readers_, supervises);
+  if (readers_.size() > rules_.readers_max) {
+    readers_ = best_of(std::move(readers_), run, Effort::Best, rules_.readers_max);
+  }
   if (!readers_.empty()) { return true; }
   // The supervisor may be somebody else's server, so even a poor reader is preferred to it.
   inquiry_->report.notes.resize(notes);
@@ -97,19 +99,17 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
 
 void Supervised::ask_for_jobs(Orders& orders) {
   const bool is_first = asked_.empty();
-  std::string ask =
+  // A model that may write either jobs or a word for the end hardly ever ends.
+  const std::string ask =
       "Question: " + inquiry_->question() +
-      "\nYou cannot see the document. Assistants read it for you. Write " +
+      "\nYou cannot see the document. Assistants read it for you. " +
+      (is_first ? "Write "
+                : "Do their replies above answer the question? Reply Yes or No. After No, write ") +
       (rules_.jobs_max == 1 ? "one line" : "a line for each fact that you need") +
-      ": \"FIND: \" and a short question about one fact, in the language of the question.";
-  if (rules_.offers_all) {
-    ask +=
-        " Only if the question asks for a complete list or a summary, write \"LIST: \" or "
-        "\"SUMMARIZE: \" and the subject instead.";
-  }
-  if (!is_first) { ask += " If their findings above are enough, write only DONE."; }
+      ": \"ASK: \" and a short question about one fact, in the language of the question. Guess "
+      "nothing, and ask only for the next step, with the names that you know.";
   const Job job{.tokens_max = kJobTokens * static_cast<std::uint32_t>(rules_.jobs_max),
-                .form = grammar_form(jobs_grammar(rules_.jobs_max, rules_.offers_all, !is_first))};
+                .form = grammar_form(jobs_grammar(rules_.jobs_max, !is_first))};
   planning_.start(*inquiry_,
                   task_for(inquiry_->conversation(within_room(*inquiry_, extracts_), ask), job),
                   orders);
@@ -125,17 +125,15 @@ void Supervised::take_jobs() {
   jobs_.clear();
   for (std::string_view rest = reply.text; !rest.empty() && jobs_.size() < rules_.jobs_max;) {
     const std::string_view line = take_before(rest, "\n");
-    const auto is = [&](std::string_view kind) { return line.find(kind) != line.npos; };
-    const std::size_t kind =
-        std::min({line.find(kFindJob), line.find(kListJob), line.find(kSummaryJob)});
+    const std::size_t kind = line.find(kJobLabel);
     if (kind == line.npos) { continue; }
-    if (rules_.offers_all && jobs_.empty() && !is(kFindJob)) {
-      for_all_ = is(kListJob) ? Request::List : Request::Summary;
-    }
     std::string question(trimmed(
         line.substr(std::min(line.find_first_not_of(":* ", line.find(':', kind)), line.size()))));
-    if (question.empty() || std::ranges::count(asked_, question) > 0) { continue; }
-    asked_.push_back(question);
+    // A job that has failed is worth another try once the readers know more.
+    const bool is_new = !std::ranges::contains(settled_, question) &&
+                        !std::ranges::contains(asked_, findings_ + question);
+    if (question.empty() || !is_new) { continue; }
+    asked_.push_back(findings_ + question);
     jobs_.push_back(std::move(question));
   }
   if (asked_.empty()) {  // its server has no grammars, and it did not follow the form
@@ -147,7 +145,13 @@ void Supervised::take_jobs() {
 
 /// A small supervisor may write its job in another language than the client and the documents.
 document::Query Supervised::query_for(std::string_view job) const {
-  return document::Query().add(job).add(inquiry_->question(), kTuning.reading.earlier_weight);
+  return document::Query().add(job).add(inquiry_->question() + " " + findings_,
+                                        kTuning.reading.earlier_weight);
+}
+
+Job Supervised::with_findings(Job job) const {
+  if (!findings_.empty()) { job.ask = "Known from other pages: " + findings_ + "\n" + job.ask; }
+  return job;
 }
 
 void Supervised::add_read(const Sweep::Piece& piece) {
@@ -157,41 +161,60 @@ void Supervised::add_read(const Sweep::Piece& piece) {
 void Supervised::add_extract(const Sweep::Result& result) {
   const document::Collection& collection = inquiry_->collection();
   const std::string& job = jobs_[result.piece.job];
-  const auto quotes = support_for(collection, result.piece.passages,
-                                  job + " " + inquiry_->question(), result.reply, 1);
-  if (trimmed(result.reply).empty() || quotes.empty()) { return; }
+  add_read(result.piece);
+  std::string reply;  // up to the sentence that says what the passages lack
+  bool lacks = false;
+  for (const document::Span span : document::sentences_in(result.reply)) {
+    lacks = reports_miss(span.in(result.reply));
+    if (lacks) { break; }
+    reply += folded(span.in(result.reply)) + " ";
+  }
+  const auto quotes =
+      support_for(collection, result.piece.passages, job + " " + inquiry_->question(), reply, 1);
+  if (trimmed(reply).empty() || quotes.empty()) { return; }
+  if (!lacks) { settled_.push_back(job); }
+  if (!findings_.contains(reply)) { findings_ += reply; }
   const document::Quote quote = quotes.front();
-  std::string extract = "Asked: " + job + "\nReply: " + folded(result.reply) + "\nSource: " +
+  std::string extract = "Asked: " + job + "\nReply: " + folded(reply) + "\nSource: " +
                         folded(quote.span.in(collection.source_of(quote.passage).text)) + "\n";
   quoted_.push_back(quote.passage);
   if (std::ranges::count(extracts_, extract) == 0) { extracts_.push_back(std::move(extract)); }
 }
 
+/// A supervisor that hears nothing of a job would only write it again.
+void Supervised::report_misses() {
+  for (const std::string& job : jobs_) {
+    const std::string asked = "Asked: " + job + "\n";
+    if (std::ranges::none_of(extracts_, [&](const auto& it) { return it.starts_with(asked); })) {
+      extracts_.push_back(asked + "Reply: Nothing was found.\n");
+    }
+  }
+}
+
 void Supervised::finish(const RunView& run, Orders& orders) {
-  if (extracts_.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
+  if (quoted_.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
   orders.hand_over(
       answer_from(inquiry_, extracts_, document::as_ranges(inquiry_->collection(), quoted_)));
 }
 
 /// Takes the supervisor's reply. Returns false if that ends this machine.
 bool Supervised::begins_round(const RunView& run, Orders& orders) {
-  if (!planning_.has_reply() && extracts_.empty()) {
+  if (!planning_.has_reply() && quoted_.empty()) {
     orders.end(planning_.failure());
     return false;
   }
   take_jobs();
-  if (jobs_.empty()) {
-    finish(run, orders);
-  } else if (for_all_) {
-    orders.hand_over(read_all(inquiry_, *for_all_, jobs_.front(), readers_));
-  }
+  if (jobs_.empty()) { finish(run, orders); }
   stage_ = Stage::Working;
-  return !jobs_.empty() && !for_all_;
+  return !jobs_.empty();
 }
 
 void Supervised::step(const RunView& run, const Event& event, Orders& orders) {
   if (!inquiry_) {
     if (!begin(run, orders) || !choose_readers(run, orders)) { return; }
+    if (const Request request = request_to_readers(*inquiry_); request != Request::Fact) {
+      return orders.hand_over(read_all(inquiry_, request, readers_));
+    }
     ask_for_jobs(orders);
   }
   for (;;) {
@@ -205,6 +228,7 @@ void Supervised::step(const RunView& run, const Event& event, Orders& orders) {
       return orders.end(Failure{FailureKind::NoProposals, say("no_reader_did_jobs")});
     }
     if (inquiry_->report.supervisor->rounds == rules_.rounds_max) { return finish(run, orders); }
+    report_misses();
     ask_for_jobs(orders);
   }
 }

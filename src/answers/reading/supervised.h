@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,7 +17,8 @@ namespace murmur::moa {
 
 /// The rounds of `minions` and `minion`: a supervisor that never gets the documents writes jobs,
 /// readers do them, and the supervisor gets their extracts. A job is a question in words; nothing
-/// that a model wrote is run. Source: Narayan et al., "Minions" (2025).
+/// that a model wrote is run. A list or a summary needs no jobs, since all must be read for it.
+/// Source: Narayan et al., "Minions" (2025).
 class Supervised : public Machine {
  public:
   void step(const RunView& run, const Event& event, Orders& orders) final;
@@ -28,7 +28,7 @@ class Supervised : public Machine {
     std::string_view way;  ///< for the report
     std::size_t jobs_max;  ///< in one round
     std::size_t rounds_max;
-    bool offers_all;  ///< the supervisor may order that every part is read
+    std::size_t readers_max;
   };
   explicit Supervised(Rules rules) : rules_(rules) {}
 
@@ -37,8 +37,11 @@ class Supervised : public Machine {
   [[nodiscard]] virtual bool work(bool is_new, const RunView& run, const Event& event,
                                   Orders& orders) = 0;
   [[nodiscard]] document::Query query_for(std::string_view job) const;
+  /// Tells a reader what earlier rounds have found, which its own passages may lack.
+  [[nodiscard]] Job with_findings(Job job) const;
   void add_read(const Sweep::Piece& piece);
-  /// Gives the supervisor a reader's reply to a job, with the sentence from which it came.
+  /// Notes the passages as read. Gives the supervisor the reader's reply, with the sentence from
+  /// which it came, unless the reader has found nothing.
   void add_extract(const Sweep::Result& result);
 
   [[nodiscard]] Inquiry& inquiry() const { return *inquiry_; }
@@ -51,6 +54,7 @@ class Supervised : public Machine {
   [[nodiscard]] bool choose_readers(const RunView& run, Orders& orders);
   void ask_for_jobs(Orders& orders);
   void take_jobs();
+  void report_misses();
   [[nodiscard]] bool begins_round(const RunView& run, Orders& orders);
   void finish(const RunView& run, Orders& orders);
 
@@ -62,8 +66,9 @@ class Supervised : public Machine {
   std::vector<Member> readers_;
   Consultation planning_;
   std::vector<std::string> jobs_;
-  std::optional<Request> for_all_;     // the supervisor wants every part read
-  std::vector<std::string> asked_;     // the questions of all rounds
+  std::string findings_;              // the sentences of the readers' replies
+  std::vector<std::string> asked_;    // the jobs of all rounds, each after the findings of its time
+  std::vector<std::string> settled_;  // the jobs to which a reply has lacked nothing
   std::vector<std::string> extracts_;  // oldest first
   std::vector<document::Range> read_;
   std::vector<std::uint32_t> quoted_;  // passages

@@ -155,14 +155,6 @@ bool Sweep::waits(Inquiry& inquiry, const RunView& run, const Event& event, Orde
   return false;
 }
 
-std::vector<Sweep::Result> Sweep::best_first() const {
-  std::vector<Result> sorted = results_;
-  std::ranges::stable_sort(sorted, std::ranges::greater(), [](const Result& it) {
-    return it.judgement - kTuning.reading.rank_cost * static_cast<double>(it.piece.rank);
-  });
-  return sorted;
-}
-
 std::vector<Sweep::Piece> pieces_of(const document::Collection& collection) {
   std::vector<Sweep::Piece> pieces;
   std::uint32_t parts = 0;  // in the last piece

@@ -49,8 +49,6 @@ class Sweep {
 
   /// Returns the replies by rank, and within one in the order of the documents.
   [[nodiscard]] const std::vector<Result>& results() const { return results_; }
-  /// Returns the replies by their judgements and ranks together, the best first.
-  [[nodiscard]] std::vector<Result> best_first() const;
   /// Returns the pieces that nobody could read.
   [[nodiscard]] const std::vector<Piece>& missed() const { return missed_; }
   /// Returns the cause of the last of them.

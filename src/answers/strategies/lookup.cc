@@ -50,7 +50,7 @@ class Conversing final : public Machine {
     }
     if (keywords_.waits(*inquiry_, run, orders)) { return; }
     if (!finder_) {
-      const std::string words = waves_.number > 1 ? " " + folded(keywords_.reply().text) : "";
+      const std::string words = waves_.number > 1 ? " " + keywords_of(keywords_.reply().text) : "";
       finder_.emplace(*inquiry_, inquiry_->query().add(words, kTuning.reading.follow_up_weight),
                       inquiry_->request() + words, waves_.seen, run, orders);
     }

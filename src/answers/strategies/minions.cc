@@ -1,8 +1,9 @@
 #include <algorithm>
+#include <cstdint>
 #include <optional>
+#include <set>
 #include <utility>
 
-#include "answers/helpers/candidates.h"
 #include "answers/reading/readers.h"
 #include "answers/reading/supervised.h"
 #include "answers/tuning.h"
@@ -10,59 +11,57 @@
 namespace murmur::moa {
 namespace {
 
-/// Small models do not abstain in words. So readers first judge each part in one token, and answer
-/// only from the best, which they have cached by then.
+/// The best passages for a job are always read, because some models say no to every text. Others do
+/// not abstain in words, so further passages are first judged in one token.
 class Minions final : public Supervised {
  public:
-  Minions() : Supervised({.way = "minions", .jobs_max = 3, .rounds_max = 2, .offers_all = true}) {}
+  Minions()
+      : Supervised({.way = "minions", .jobs_max = 3, .rounds_max = 3, .readers_max = SIZE_MAX}) {}
 
  private:
   bool work(bool is_new, const RunView& run, const Event& event, Orders& orders) override {
-    if (is_new) { start_judging(); }
-    if (!answers_) {
-      if (judgements_->waits(inquiry(), run, event, orders)) { return true; }
-      start_answering();
+    if (is_new) { start_reading(); }
+    while (!sweep_->waits(inquiry(), run, event, orders)) {
+      std::vector<Sweep::Piece> likely;
+      for (Sweep::Result result : sweep_->results()) {
+        if (result.piece.job < jobs().size()) {
+          add_extract(result);
+          continue;
+        }
+        add_read(result.piece);
+        result.piece.job -= jobs().size();
+        if (result.judgement > 0) { likely.push_back(std::move(result.piece)); }
+      }
+      if (likely.empty()) { return false; }
+      sweep_.emplace(asks_, std::move(likely), readers());
     }
-    if (answers_->waits(inquiry(), run, event, orders)) { return true; }
-    for (const Sweep::Result& result : answers_->results()) { add_extract(result); }
-    return false;
+    return true;
   }
 
-  void start_judging() {
+  void start_reading() {
     const document::Collection& collection = inquiry().collection();
-    const std::size_t count = std::max(kTuning.reading.job_parts, 2 * readers().size());
-    std::vector<Job> asks;
+    const std::size_t waves = std::max(kTuning.reading.job_waves, readers().size());
+    asks_.clear();
     std::vector<Sweep::Piece> pieces;
     for (const std::string& job : jobs()) {
-      asks.push_back(judging(job));
-      std::vector<std::uint32_t> parts;
-      for (const auto hit : search(collection, query_for(job), kTuning.reading.hits)) {
-        const std::uint32_t part = collection.part_of(hit.passage);
-        if (parts.size() == count || std::ranges::count(parts, part) > 0) { continue; }
-        pieces.push_back({{collection.passages_of_part(part)}, "", asks.size() - 1, parts.size()});
-        parts.push_back(part);
+      const document::Query query = query_for(job);
+      std::set<std::uint32_t> seen;
+      for (std::size_t wave = 0; wave < waves; ++wave) {
+        const auto hits = search(collection, query, kTuning.reading.hits, seen);
+        if (hits.empty()) { break; }
+        const auto passages = choose(collection, hits, query, kTuning.reading.wave_tokens);
+        seen.insert(passages.begin(), passages.end());
+        const std::size_t ask = asks_.size() + (wave == 0 ? 0 : jobs().size());
+        pieces.push_back({document::as_ranges(collection, passages), "", ask, wave});
       }
+      asks_.push_back(with_findings(answering(job)));
     }
-    judgements_.emplace(std::move(asks), std::move(pieces), readers());
-    answers_.reset();
+    for (const std::string& job : jobs()) { asks_.push_back(judging(job)); }
+    sweep_.emplace(asks_, std::move(pieces), readers());
   }
 
-  void start_answering() {
-    std::vector<Job> asks;
-    for (const std::string& job : jobs()) { asks.push_back(answering(job)); }
-    std::vector<Sweep::Piece> pieces;
-    for (const Sweep::Result& result : judgements_->best_first()) {
-      add_read(result.piece);
-      const auto taken = std::ranges::count(pieces, result.piece.job, &Sweep::Piece::job);
-      if (result.judgement >= 0 && std::cmp_less(taken, kTuning.reading.job_extracts)) {
-        pieces.push_back(result.piece);
-      }
-    }
-    answers_.emplace(std::move(asks), std::move(pieces), readers());
-  }
-
-  std::optional<Sweep> judgements_;
-  std::optional<Sweep> answers_;
+  std::vector<Job> asks_;  // to answer each job, and then to judge a text for each
+  std::optional<Sweep> sweep_;
 };
 
 }  // namespace
@@ -78,7 +77,7 @@ namespace {
 
 class Minion final : public Supervised {
  public:
-  Minion() : Supervised({.way = "minion", .jobs_max = 1, .rounds_max = 3, .offers_all = false}) {}
+  Minion() : Supervised({.way = "minion", .jobs_max = 1, .rounds_max = 3, .readers_max = 1}) {}
 
  private:
   bool work(bool is_new, const RunView& run, const Event& event, Orders& orders) override {
@@ -95,18 +94,11 @@ class Minion final : public Supervised {
       const auto passages =
           choose(collection, finder_->hits(), finder_->query(), kTuning.reading.wave_tokens);
       const std::vector<document::Range> ranges = document::as_ranges(collection, passages);
-      reply_.emplace(std::vector{answering(question), judging(question)},
-                     std::vector<Sweep::Piece>{{ranges, "", 0}, {ranges, "", 1}},
-                     best_of(readers(), run, Effort::Best, 1));
+      reply_.emplace(std::vector{with_findings(answering(question))},
+                     std::vector<Sweep::Piece>{{ranges}}, readers());
     }
     if (reply_->waits(inquiry(), run, event, orders)) { return true; }
-    const std::vector<Sweep::Result>& results = reply_->results();
-    const bool is_denied =
-        !results.empty() && results.back().piece.job == 1 && results.back().judgement < 0;
-    for (const Sweep::Result& result : results) {
-      add_read(result.piece);
-      if (result.piece.job == 0 && !is_denied) { add_extract(result); }
-    }
+    for (const Sweep::Result& result : reply_->results()) { add_extract(result); }
     return false;
   }
 

@@ -12,17 +12,19 @@ Plan supervised_plan(std::string_view strategy, std::string supervisor = "") {
   return plan;
 }
 
+bool is_judging(const Seen& task) { return task.judges() && !task.has("You cannot see"); }
+
 /// The supervisor needs two rounds.
 Reply two_steps(const Seen& task) {
   if (task.is_shown) { return {"Bern."}; }
   if (task.has("You cannot see the document")) {
-    if (task.has("Bern")) { return {"DONE"}; }
-    return {task.has("Lumen") ? "Job 1: **FIND:** Where is Lumen?" : "FIND: Who built Vortex?"};
+    if (task.has("Bern")) { return {"Yes"}; }
+    return {task.has("Lumen") ? "Job 1: **ASK:** Where is Lumen?" : "ASK: Who built Vortex?"};
   }
   const bool asks_where = task.has("Question: Where is Lumen");
   const bool has_it = task.has(asks_where ? "in Bern" : "built by");
   if (task.judges()) { return yes_if(has_it); }
-  if (!has_it) { return {"Unknown."}; }
+  if (!has_it) { return {"The text does not say."}; }
   return {asks_where ? "Bern" : "Lumen"};
 }
 
@@ -60,17 +62,15 @@ TEST(Supervised, NeverLetsAnotherNodeBothSuperviseAndRead) {
 TEST(Supervised, FindsThePassageIfTheJobIsInAnotherLanguage) {
   ReadingRun run(plan_to_read("minions", handbook({"年假有十六天。"})), "年假有多少天？", 2);
   run.play([](const Seen& it) {
-    if (it.judges()) { return yes_if(it.has("十六")); }
-    return Reply{it.has("You cannot see") ? "FIND: How much leave?" : "Sixteen."};
+    if (is_judging(it)) { return yes_if(it.has("十六")); }
+    return Reply{it.has("You cannot see") ? "ASK: How much leave?" : "Sixteen."};
   });
   EXPECT_EQ(run.report().citations.at(0).quote, "年假有十六天。");
 }
 
-TEST(Supervised, HasEveryPartReadIfTheSupervisorSaysSo) {
+TEST(Supervised, HasEveryPartReadForASummary) {
   ReadingRun run(supervised_plan("minions"), "Summarize.", 2);
-  run.play([](const Seen& it) {
-    return Reply{it.has("You cannot see") ? "SUMMARIZE: What happens?" : "Staff meets."};
-  });
+  run.play([](const Seen&) { return Reply{"Staff meets."}; });
   EXPECT_EQ(run.report().parts_read, run.report().parts);
   EXPECT_EQ(run.report().way, "minions");
   EXPECT_EQ(run.report().readers.size(), 1U);
@@ -80,10 +80,47 @@ TEST(Supervised, SaysNotFoundIfNoReaderHasAnAnswer) {
   for (const char* strategy : {"minions", "minion"}) {
     ReadingRun run(supervised_plan(strategy), "Who is our boss?", 2);
     const std::string answer = run.play([](const Seen& it) {
-      return it.judges() ? yes_if(false) : Reply{"FIND: Who is our boss?"};
+      if (is_judging(it)) { return yes_if(false); }
+      return Reply{it.has("You cannot see") ? "ASK: Who is our boss?" : "The text does not say."};
     });
     EXPECT_TRUE(answer.starts_with("Not found in ")) << answer;
   }
+}
+
+TEST(Supervised, NeverAnswersAQuestionForAFactWithAList) {
+  ReadingRun run(supervised_plan("minions"), "Who built Vortex?", 2);
+  const std::string answer = run.play([](const Seen& it) {
+    if (it.has("You cannot see")) { return Reply{"LIST: builders"}; }
+    return is_judging(it) ? yes_if(it.has("built by")) : Reply{"Lumen"};
+  });
+  EXPECT_EQ(answer, "Lumen");
+}
+
+TEST(Supervised, TellsTheSupervisorOfAMissAndReadsDespiteAReadersNo) {
+  for (const char* strategy : {"minions", "minion"}) {
+    ReadingRun run(supervised_plan(strategy), "Where does Vortex come from?", 2);
+    const std::string answer = run.play([](const Seen& it) {
+      if (is_judging(it)) { return yes_if(false); }
+      const bool knows_nothing = it.has("You cannot see") && !it.has("Nothing was found");
+      if (knows_nothing) { return Reply{"ASK: What is the origin?"}; }
+      return it.has("Question: What is the origin") ? Reply{"The text does not say."}
+                                                    : two_steps(it);
+    });
+    EXPECT_EQ(answer, "Bern.") << strategy;
+    EXPECT_EQ(run.report().supervisor.value().rounds, 3U) << strategy;
+  }
+}
+
+TEST(Supervised, RepeatsAJobOnceTheReadersKnowMore) {
+  ReadingRun run(supervised_plan("minions"), "Where does Vortex come from?", 2);
+  const std::string answer = run.play([](const Seen& it) -> Reply {
+    if (is_judging(it)) { return yes_if(false); }
+    if (it.is_shown) { return {it.has("Reply: From Bern.") ? "Bern." : "No idea."}; }
+    if (it.has("You cannot see")) { return {it.has("From Bern") ? "Yes" : "ASK: Whence Vortex?"}; }
+    if (it.has("Known from other pages: Lumen built it. \n")) { return {"From Bern."}; }
+    return {"Lumen built it. The text does not say where."};
+  });
+  EXPECT_EQ(answer, "Bern.");
 }
 
 TEST(Supervised, TakesCodeForWordsAndAsksTheQuestionItself) {

@@ -144,14 +144,10 @@ std::unique_ptr<Machine> make_read_all() { return choose_way(true); }
 
 }  // namespace
 
-std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request) {
-  std::string job = request == Request::Summary ? inquiry->question() : inquiry->request();
-  return read_all(std::move(inquiry), request, std::move(job), {});
-}
-
-std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request, std::string job,
+std::unique_ptr<Machine> read_all(InquiryPtr inquiry, Request request,
                                   std::vector<Member> readers) {
   if (auto refusal = refusal_to_read(*inquiry)) { return refusal; }
+  std::string job = request == Request::Summary ? inquiry->question() : inquiry->request();
   return std::make_unique<ReadingAll>(std::move(inquiry), request, std::move(job),
                                       std::move(readers));
 }
