@@ -86,7 +86,8 @@ def by_node(murmur: pathlib.Path, model: pathlib.Path, args: argparse.Namespace)
 
 def by_peer(args: argparse.Namespace, model: pathlib.Path, depth: int, flags: str) -> list[Json]:
     context = max(depth, PROMPT_TOKENS) + PROMPT_TOKENS  # its warm-up needs two steps
-    words = [args.bench.resolve(), "-m", model.resolve(), "-t", args.threads, "-c", context, *flags.split()]
+    words = [args.bench.resolve(), "-m", model.resolve(), *flags.split()]
+    words += ["-t", args.threads, "-c", context]
     words += ["-ub", PROMPT_TOKENS, "-n", ANSWER_TOKENS, "--no-mmap", "--warmup-batch"]
     words += ["--sweep-stride", depth // PROMPT_TOKENS or 2, "--output-format", "jsonl"]
     printed = subprocess.run(

@@ -120,22 +120,27 @@ def report(answers: Answers, turns: list[Household], speeds: dict[str, Json], ju
     print_table(["", "mark", *against, "seconds", "kB of text", "cut off"], lines())
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(
-        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
-    )
+def add_prompt_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("prompts", type=pathlib.Path)
-    add("models", nargs=4, type=pathlib.Path, help="those of four devices")
-    add("--large", type=pathlib.Path, required=True, help="a model that answers alone")
     add("--out", type=pathlib.Path, required=True, help="the file of texts")
     add("--marks", type=pathlib.Path, required=True, help="the file of one judge's marks")
     add("--judge", default="", metavar="URL#MODEL", help="any server with OpenAI's API")
-    add("--alpaca-eval", type=pathlib.Path, metavar="FOLDER", help="gets each row's outputs")
     add("--count", type=int, default=40, help="of prompts; default: 40")
     add("--chars", type=int, default=500, help="most in a prompt or reference; default: 500")
     add("--skip", type=int, nargs="+", default=[], help="numbers of prompts, from 0")
     add("--tokens", type=int, default=384, help="of a text; default: 384")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    add_prompt_options(parser)
+    add = parser.add_argument
+    add("models", nargs=4, type=pathlib.Path, help="those of four devices")
+    add("--large", type=pathlib.Path, required=True, help="a model that answers alone")
+    add("--alpaca-eval", type=pathlib.Path, metavar="FOLDER", help="gets each row's outputs")
     args = parser.parse_args()
     models = [it.stem for it in args.models]
     if len(set(models)) < len(models):

@@ -24,6 +24,7 @@ class Question:
     text: str
     answers: tuple[str, ...]
     kind: str
+    evidence: tuple[str, ...] = ()  # whole paragraphs of the document
 
 
 @dataclass(frozen=True)
@@ -67,7 +68,8 @@ def read_set(folder: pathlib.Path, set_name: str) -> list[Question]:
         try:
             it = json.loads(line)
             about = (folder / it["document"], it["question"], tuple(it["answers"]))
-            questions.append(Question(set_name, str(it["id"]), *about, it.get("kind", "")))
+            more = (it.get("kind", ""), tuple(it.get("evidence", ())))
+            questions.append(Question(set_name, str(it["id"]), *about, *more))
         except (ValueError, KeyError, TypeError) as error:
             needs = "an object with id, document, question and answers"
             raise ValueError(f"{path}:{number}: expected {needs}") from error

@@ -124,8 +124,8 @@ class Murmur:
 
     def __init__(self, node: Server, model: str, answer_tokens: int) -> None:
         self.node = node
-        options = {"sources": "apart", "trace": True}
-        self.fields = {"model": model, "max_tokens": answer_tokens, "murmur": options}
+        self.options: Json = {"sources": "apart", "trace": True}
+        self.fields = {"model": model, "max_tokens": answer_tokens, "murmur": self.options}
 
     def ask(self, text: Text, question: str) -> Json:
         # A node recognises a document that it has, and may have dropped one that it had.

@@ -76,6 +76,9 @@ class Judge:
 
     def read(self, question: str, texts: set[str], reading: int) -> dict[str, float]:
         shown = random.Random(key_of(question, reading)).sample(sorted(texts), len(texts))
+        return self.read_in_order(question, shown, reading)
+
+    def read_in_order(self, question: str, shown: list[str], reading: int) -> dict[str, float]:
         text = sheet(question, shown)
         if (trial := key_of(text, reading)) not in self.known:
             self.known[trial] = marks_in(self.ask(text), len(shown))
@@ -87,3 +90,10 @@ class Judge:
         texts = set(answers)
         readings = [self.read(question, texts, it) for it in range(READINGS)]
         return {text: statistics.fmean(it[text] for it in readings) for text in texts}
+
+    def lead(self, question: str, text: str, other: str) -> float:
+        """Returns how much better than the other a text is marked, as the mean of both orders."""
+        if text == other:
+            return 0
+        readings = [self.read_in_order(question, it, 0) for it in ([text, other], [other, text])]
+        return statistics.fmean(it[text] - it[other] for it in readings)

@@ -36,6 +36,12 @@ class Judging(unittest.TestCase):
     def setUp(self):
         self.path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "marks.jsonl"
 
+    def test_a_pair_is_read_in_both_orders_and_an_equal_one_in_none(self):
+        judge = ByLength(self.path)
+        self.assertEqual(judge.lead("Why?", "x", "xxx"), -2)
+        self.assertEqual(judge.lead("Why?", "xx", "xx"), 0)
+        self.assertEqual(judge.orders, [["x", "xxx"], ["xxx", "x"]])
+
     def test_marks_return_to_their_texts_from_shuffled_sheets(self):
         judge = ByLength(self.path)
         self.assertEqual(judge.mark("Why?", TEXTS * 2), {it: len(it) for it in TEXTS})
