@@ -447,9 +447,10 @@ lint_command() {
     --root "$ROOT" --cache "$CACHE_DIR" --jobs "$(build_jobs)"
 }
 
+# It imports pkg_resources, which later releases of setuptools lack.
 install_alpaca_eval() {
   run_step alpaca-eval "Installing AlpacaEval" \
-    "$(study_python)" -m pip install --only-binary :all: alpaca_eval==0.6.6
+    "$(study_python)" -m pip install --only-binary :all: alpaca_eval==0.6.6 setuptools==80.9.0
 }
 
 # --- Building ------------------------------------------------------------------------------------
