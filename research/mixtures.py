@@ -93,7 +93,7 @@ def main() -> None:
     rows = []
     for plan, its in answers.items():
         texts = [[it["text"].strip() for it in side] for side in (its, answers[ALONE])]
-        leads = list(map(judge.lead, questions, *texts))
+        leads = list(map(judge.lead, questions, *texts, strict=True))
         rows.append(row_of(plan, its, leads))
     heads = ["plan", "win rate, points over 50%", "mark, over the large model alone"]
     print_table([*heads, "words", "cut off", "seconds"], rows)

@@ -83,8 +83,8 @@ asio::awaitable<void> probe_vllm(net::HttpClient& client, RemoteServer& server) 
   const std::string usual = co_await prober.prompt_with("{}");
   const std::string on = co_await prober.prompt_with(R"({"enable_thinking":true})");
   const std::string off = co_await prober.prompt_with(R"({"enable_thinking":false})");
-  traits.thinking.switches = on != off;
-  traits.thinking.is_off_at_first = on != off && usual == off;
+  traits.thinking.switches = !on.empty() && !off.empty() && on != off;
+  traits.thinking.is_off_at_first = traits.thinking.switches && usual == off;
   traits.dialect.opens_thoughts = opens_thoughts(on);
   const bool thinks = traits.thinking.switches || traits.dialect.opens_thoughts;
   const bool lacks_parser = co_await prober.refuses(kBudget);

@@ -11,7 +11,6 @@
 namespace murmur::moa {
 namespace {
 
-/// Returns what the readers of everything are asked for. A schema is filled from a list.
 class Choosing final : public Machine {
  public:
   explicit Choosing(bool reads_all) : reads_all_(reads_all) {}
@@ -70,6 +69,7 @@ class Refusing final : public Machine {
 
 }  // namespace
 
+/// Returns what the readers of everything are asked for. A schema is filled from a list.
 Request request_to_readers(const Inquiry& inquiry) {
   const Request request = inquiry.wish().request;
   if (request == Request::Summary || request == Request::List) { return request; }

@@ -18,12 +18,18 @@ namespace {
 
 constexpr std::string_view kJobLabel = "ASK:";
 constexpr std::uint32_t kJobTokens = 48;
+constexpr std::size_t kEchoBytesMin = 30;
+constexpr std::size_t kFindingsBytesMax = 1200;  // they stand beside a reader's passages
+
+std::string miss_of(const std::string& job) {
+  return "Asked: " + job + "\nReply: Nothing was found.\n";
+}
 
 std::string jobs_grammar(std::size_t jobs_max, bool may_end) {
   std::string jobs = "job";
   for (std::size_t i = 1; i < jobs_max; ++i) { jobs += R"( ("\n" job)?)"; }
   return "root ::= " + std::string(may_end ? R"("Yes" | "No\n" )" : "") + jobs + "\n" +
-         R"(job ::= "ASK: " [^\n?？؟]+ [?？؟])";
+         R"(job ::= "ASK: " [^\n?？؟]+ [?？؟]?)";
 }
 
 /// Returns the newest extracts that fit the supervisor's context.
@@ -167,13 +173,20 @@ void Supervised::add_extract(const Sweep::Result& result) {
   for (const document::Span span : document::sentences_in(result.reply)) {
     lacks = reports_miss(span.in(result.reply));
     if (lacks) { break; }
-    reply += folded(span.in(result.reply)) + " ";
+    // A reader may only repeat what it was told, and these passages are no source for that. A
+    // short reply, such as "Yes.", can answer several jobs.
+    const std::string sentence = folded(span.in(result.reply)) + " ";
+    if (sentence.size() < kEchoBytesMin || !findings_.contains(sentence)) { reply += sentence; }
   }
   const auto quotes =
       support_for(collection, result.piece.passages, job + " " + inquiry_->question(), reply, 1);
   if (trimmed(reply).empty() || quotes.empty()) { return; }
   if (!lacks) { settled_.push_back(job); }
-  if (!findings_.contains(reply)) { findings_ += reply; }
+  findings_ += reply;
+  if (findings_.size() > kFindingsBytesMax) {
+    findings_.erase(0, findings_.find(' ', findings_.size() - kFindingsBytesMax) + 1);
+  }
+  std::erase(extracts_, miss_of(job));
   const document::Quote quote = quotes.front();
   std::string extract = "Asked: " + job + "\nReply: " + folded(reply) + "\nSource: " +
                         folded(quote.span.in(collection.source_of(quote.passage).text)) + "\n";
@@ -186,7 +199,7 @@ void Supervised::report_misses() {
   for (const std::string& job : jobs_) {
     const std::string asked = "Asked: " + job + "\n";
     if (std::ranges::none_of(extracts_, [&](const auto& it) { return it.starts_with(asked); })) {
-      extracts_.push_back(asked + "Reply: Nothing was found.\n");
+      extracts_.push_back(miss_of(job));
     }
   }
 }

@@ -30,6 +30,10 @@ std::string ChunkMender::mended(std::string_view chunk) {
   if (finish == prompt::FinishReason::Length && reason != "length" && reason != "content_filter") {
     ending.set("finish_reason", R"("length")");
   }
+  // Some parsers for thoughts take no budget, so the server may part them after all.
+  for (const char* const name : {"reasoning", "reasoning_content"}) {
+    if (!choice.child("delta").child(name).if_text().value_or("").empty()) { thoughts_.reset(); }
+  }
   MemberEdit delta;
   if (thoughts_) {
     const std::string_view text = choice.child("delta").child("content").if_text().value_or("");

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
+#include <string>
 #include <utility>
 
 #include "api/chat/overflow.h"
@@ -84,12 +86,13 @@ EngineEvent read_event(ApiFormat api_format, const Field& root) {
 }  // namespace
 
 std::optional<prompt::FinishReason> finish_named(std::string_view reason) {
-  constexpr auto kWhole =
-      std::to_array<std::string_view>({"stop", "tool_calls", "function_call", "end_turn",
-                                       "tool_use", "stop_sequence", "eos", "eos_token", "word"});
-  if (reason.empty() || reason == "abort" || reason == "error") { return std::nullopt; }
-  return std::ranges::contains(kWhole, reason) ? prompt::FinishReason::Stop
-                                               : prompt::FinishReason::Length;
+  constexpr auto kWhole = std::to_array<std::string_view>(
+      {"stop", "tool_calls", "tool_call", "function_call", "tool_use", "end_turn", "end",
+       "complete", "stop_sequence", "eos", "eos_token", "word"});
+  const std::string plain = boost::to_lower_copy(std::string(reason));
+  if (plain.empty() || plain == "abort" || plain == "error") { return std::nullopt; }
+  return std::ranges::contains(kWhole, plain) ? prompt::FinishReason::Stop
+                                              : prompt::FinishReason::Length;
 }
 
 Result<EngineEvent> parse_engine_event(ApiFormat api_format, std::string_view name,
