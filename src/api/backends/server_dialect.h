@@ -26,7 +26,7 @@ enum class ServerKind {
   Unknown,  ///< gets the client's fields as they are
 };
 
-/// What a request can do about the thinking of a server's model.
+/// Says how a request can control the thinking of a server's model.
 struct ThinkingControl {
   bool switches = false;         ///< switch it on and off
   bool bounds = false;           ///< end the thoughts after a number of tokens
