@@ -123,6 +123,34 @@ TEST(Supervised, RepeatsAJobOnceTheReadersKnowMore) {
   EXPECT_EQ(answer, "Bern.");
 }
 
+/// Plays three rounds with different jobs, to each of which every reader replies the same.
+void play_rounds(ReadingRun& run, const std::function<std::string(int round)>& reply) {
+  int round = 0;
+  run.play([&](const Seen& it) {
+    if (!it.has("You cannot see")) { return Reply{reply(round)}; }
+    return Reply{"ASK: Who built Vortex " + std::to_string(++round) + "?"};
+  });
+}
+
+TEST(Supervised, TakesNoEchoOfTheFindingsForAnAnswerButAShortReplyAgain) {
+  for (const std::string reply : {"Vortex was built by the firm of Lumen.", "Lumen."}) {
+    ReadingRun run(supervised_plan("minion"), "Where does Vortex come from?", 2);
+    play_rounds(run, [&](int /*round*/) { return reply; });
+    EXPECT_EQ(run.tasks.back().has("Vortex 2?\nReply: " + reply), reply == "Lumen.");
+  }
+}
+
+TEST(Supervised, GivesReadersOnlyTheNewestFindings) {
+  ReadingRun run(supervised_plan("minion"), "Where does Vortex come from?", 2);
+  play_rounds(run, [](int round) {
+    const std::string mark = std::to_string(round);
+    return "First" + mark + " Lumen built it " + std::string(700, 'o') + " last" + mark + ".";
+  });
+  const Seen& reader = run.tasks.at(run.tasks.size() - 2);
+  EXPECT_TRUE(reader.has("last1. First2"));
+  EXPECT_FALSE(reader.has("First1"));
+}
+
 TEST(Supervised, TakesCodeForWordsAndAsksTheQuestionItself) {
   ReadingRun run(supervised_plan("minion"), "Who built Vortex?", 1);
   run.play(
