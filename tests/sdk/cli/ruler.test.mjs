@@ -24,6 +24,7 @@ test('one model ends at its context, and a cluster that reads goes on', async (t
   assert.deepEqual(figures(cluster), [1, 0, 1, 0]);
   assert.match(readFileSync(join(out, 'ruler.svg'), 'utf8'), /threshold 85.6%/);
   assert.ok(node.asked.every((it) => it.temperature === 0));
+  assert.ok(node.asked.every((it) => JSON.stringify(it).includes('"enable_thinking":false')));
   assert.equal(node.asked[1].murmur.sources, 'apart');
   const other = await run([...command, '--seed', '2']);
   assert.match(other.stderr, /different evaluation: .*seed 1; you asked for .*seed 2/);

@@ -98,6 +98,7 @@ class RulerRunner {
     question.plan = key.system;
     question.max_tokens = answer_tokens;
     question.temperature = 0;
+    question.think = "off";  // thoughts would use up the few tokens of an answer
     question.sources_apart = key.system != "local";  // a quotation must not earn the score
     cli::AnswerView view;
     const auto answer = cli::ask_node(place_, node_, question, view);
