@@ -1,39 +1,45 @@
 #!/usr/bin/env python3
 """Does a large model gain by joining small models' answers, or its own? Judged blind, in pairs.
 
-    research/mixtures.py alpaca_eval.json LARGE.gguf A.gguf B.gguf C.gguf --out texts.jsonl \\
-        --marks marks.jsonl --judge https://api.openai.com/v1#MODEL
+    research/mixtures.py alpaca_eval.json LARGE.gguf A.gguf B.gguf C.gguf --replies FOLDER \\
+        --out answers.jsonl --marks marks.jsonl --judge https://api.openai.com/v1#MODEL
 
-Four real nodes answer the prompts of open_answers.py with each plan. The same command resumes.
-The judge's key is OPENAI_API_KEY. docs/research/plans.md has the method.
+Four real nodes answer the prompts of open_answers.py with each plan. Each text is written once, and
+serves every plan that asks for it. The same command resumes. The judge's key is OPENAI_API_KEY.
+docs/research/plans.md has the method.
 """
 
 import argparse
+import concurrent.futures
+import contextlib
 import json
 import pathlib
 import sys
-import time
-from statistics import fmean, median
+import threading
+from statistics import fmean
 
 from open_answers import add_prompt_options, choose_prompts
 from support.client import RefusedError, post
+from support.documents.recorder import CONTEXT, Recording, replaying
+from support.documents.systems import Setup, cluster
 from support.plans.judge import Judge
 from support.plans.open_rows import key_of
-from support.plans.open_texts import CHAT, CONTEXT_TOKENS, request, text_of
+from support.plans.open_texts import CHAT, request, text_of
 from testbed.api import Json
-from testbed.clusters import household
 from testbed.records import append, finished_in, read_records
 from testbed.say import say
 from testbed.statistics import estimate
 from testbed.tables import print_table
 from testbed.waiting import LabError
 
+TOGETHER = 8  # prompts, whose texts an engine writes in little more time than one's
+PROPOSER_CONTEXT = 1024
 ALONE = "local"
-# With one seed, `select` gets the proposals of `moa`.
+ALL_PROPOSE = {"layers": 1, "fan_out": 3, "wait_for_all": True}
 PLANS: dict[str, Json] = {
     ALONE: {"temperature": 0},
-    "murmur:moa": {"murmur": {"layers": 1, "fan_out": 3}},
-    "murmur:select": {"murmur": {"layers": 1, "fan_out": 3, "wait_for_all": True}},
+    "murmur:moa": {"murmur": ALL_PROPOSE},
+    "murmur:select": {"murmur": ALL_PROPOSE},
     "murmur:self-moa": {"murmur": {"samples": 4}},
     "murmur:self-moa-seq": {"murmur": {"samples": 7}},
 }
@@ -43,23 +49,45 @@ def trial_of(args: argparse.Namespace, question: str, plan: str) -> str:
     return key_of([it.stem for it in args.models], question, plan, args.tokens)
 
 
+def answers_to(args: argparse.Namespace, seed: int, question: str, of: list[Recording]) -> Json:
+    """Asks the first model's node with each plan. A record names the texts that it is made of."""
+    said: list[list[Json]] = [[] for _ in of]
+    records = {}
+    with contextlib.ExitStack() as stack:
+        engines = [stack.enter_context(replaying(*it)) for it in zip(of, said, strict=True)]
+        node = stack.enter_context(cluster(engines, Setup(CONTEXT, 0, [])))
+        for plan, fields in PLANS.items():
+            body = request(question, args.tokens, model=plan, seed=seed, **fields)
+            record = text_of(post(node, CHAT, json.dumps(body).encode()))
+            record |= {name: sum(it[name] for it in said[0]) for name in ("read", "wrote")}
+            record["texts"] = [[it["trial"] for it in texts] for texts in said]
+            records[plan] = {"trial": trial_of(args, question, plan), "plan": plan} | record
+            for texts in said:
+                texts.clear()
+    return records
+
+
 def answer_missing(args: argparse.Namespace, questions: list[str]) -> None:
-    """Asks the large model's node. The nodes share the cores, so guesses would slow them down."""
     finished = finished_in(args.out)
-    trials = [(i, it, plan) for i, it in enumerate(questions) for plan in PLANS]
-    missing = [it for it in trials if trial_of(args, *it[1:]) not in finished]
-    if not missing:
-        return
-    flags = ["--no-exam", "--guesser", "off", "--ctx", CONTEXT_TOKENS, "--layer-deadline", 86400]
-    with household([["--model", it, *flags] for it in args.models]) as nodes:
-        for number, question, plan in missing:
-            say(f"prompt {number + 1} of {len(questions)}: {plan}")
-            body = request(question, args.tokens, model=plan, seed=number, **PLANS[plan])
-            began = time.monotonic()
-            reply = post(nodes[0], CHAT, json.dumps(body).encode())
-            seconds = round(time.monotonic() - began, 1)
-            head = {"trial": trial_of(args, question, plan), "plan": plan, "seconds": seconds}
-            append(args.out, head | text_of(reply))
+    args.replies.mkdir(parents=True, exist_ok=True)
+    large, *small = args.models
+    recordings = [Recording(large, args.replies, TOGETHER)]
+    recordings += [Recording(it, args.replies, TOGETHER, PROPOSER_CONTEXT) for it in small]
+    lock = threading.Lock()
+
+    def work(number: int, question: str) -> None:
+        if finished >= {trial_of(args, question, it) for it in PLANS}:
+            return
+        records = answers_to(args, number, question, recordings)
+        with lock:
+            for it in records.values():
+                append(args.out, it)
+        say(f"prompt {number + 1} of {len(questions)} is answered")
+
+    with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(TOGETHER) as pool:
+        for it in recordings:
+            stack.callback(it.close)
+        list(pool.map(work, range(len(questions)), questions))
 
 
 def interval(values: list[float]) -> str:
@@ -74,7 +102,7 @@ def row_of(plan: str, answers: list[Json], leads: list[float]) -> list[str]:
         *(["", ""] if plan == ALONE else [interval(wins), interval(leads)]),
         f"{fmean(len(it['text'].split()) for it in answers):.0f}",
         str(sum(it["is_cut"] for it in answers)),
-        f"{median(it['seconds'] for it in answers):.0f}",
+        *(f"{fmean(it[name] for it in answers):.0f}" for name in ("read", "wrote")),
     ]
 
 
@@ -84,6 +112,7 @@ def main() -> None:
     )
     add_prompt_options(parser)
     parser.add_argument("models", nargs=4, type=pathlib.Path, help="the large one first")
+    parser.add_argument("--replies", type=pathlib.Path, required=True, help="keeps every text")
     args = parser.parse_args()
     judge = Judge(args.judge, args.marks)
     questions = [it["instruction"] for it in choose_prompts(args)]
@@ -96,7 +125,7 @@ def main() -> None:
         leads = list(map(judge.lead, questions, *texts, strict=True))
         rows.append(row_of(plan, its, leads))
     heads = ["plan", "win rate, points over 50%", "mark, over the large model alone"]
-    print_table([*heads, "words", "cut off", "seconds"], rows)
+    print_table([*heads, "words", "cut off", "its tokens read", "written"], rows)
 
 
 if __name__ == "__main__":

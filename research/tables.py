@@ -168,12 +168,12 @@ def run(options: argparse.Namespace) -> None:
     }
 
     @contextlib.contextmanager
-    def engines(said: list[str]) -> Iterator[list[str]]:
+    def engines(said: list[Json]) -> Iterator[list[str]]:
         with contextlib.ExitStack() as stack:
             yield [stack.enter_context(replaying(recordings[it], said)) for it in options.models]
 
     def work(_: int) -> None:
-        said: list[str] = []
+        said: list[Json] = []
         with (
             engines(said) if recordings else contextlib.nullcontext(options.models) as models,
             cluster(models, Setup(CONTEXT, options.threads, [])) as node,
@@ -188,8 +188,10 @@ def run(options: argparse.Namespace) -> None:
                 record |= {"question": case.question, "wanted": case.answer}
                 text = Text(case.file_name, case.table, case.second)
                 record |= timed(systems[name], text, case.question)
+                if recordings:
+                    record["replies"] = [it["text"] for it in said]
                 with lock:
-                    append(options.out, record | ({"replies": said} if recordings else {}))
+                    append(options.out, record)
                 print(f"{trial} {record['seconds']:.1f} s: {mark_of(record)}", file=sys.stderr)
 
     with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(workers) as pool:
