@@ -117,7 +117,6 @@ class Concluding final : public Machine {
   void step(const RunView& run, const Event& /*event*/, Orders& orders) override {
     const TaskPtr& writer = relay_.writer();
     if (writer && has_missed(*writer)) {
-      orders.cancel(writer, CancelReason::Needless);
       return conclusion_.if_missed(writer->task.gate->text(), run, orders);
     }
     if (relay_.waits(run, orders)) { return; }
@@ -141,10 +140,8 @@ class Concluding final : public Machine {
  private:
   [[nodiscard]] bool has_missed(const TaskState& writer) const {
     const AnswerGate& gate = *writer.task.gate;
-    if (!conclusion_.if_missed || gate.anything_sent()) { return false; }
-    const bool can_tell =
-        writer.is_open() ? !conclusion_.is_last_try && has_opening(gate.text()) : is_usable(writer);
-    return can_tell && reports_miss(gate.text());
+    return conclusion_.if_missed && !gate.anything_sent() && !writer.is_open() &&
+           is_usable(writer) && reports_miss(gate.text());
   }
 
   void start(const RunView& run, Orders& orders) {
@@ -265,16 +262,23 @@ void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> 
           ? 0
           : std::clamp<std::uint64_t>(
                 (pages * tokens + collection.tokens() / 2) / collection.tokens(), 1, pages - 1);
-  const bool says_more =
-      document::sentences_in(reply).size() > 1 ||
-      (!reply.empty() && !evidence_for(collection, read, inquiry->question(), reply, 1).empty());
+  const std::vector<document::Quote> evidence =
+      reply.empty() ? std::vector<document::Quote>()
+                    : evidence_for(collection, read, inquiry->question(), reply, 1);
+  const bool says_more = !evidence.empty() || document::sentences_in(reply).size() > 1;
   if (says_more) { mark_inventions(*inquiry, read, reply); }
-  end_with(inquiry,
-           {not_found(inquiry->question(), pages_read, pages),
-            says_more ? "\n\n" + std::string(reply) : "",
-            document::support_for(collection, closest, inquiry->question(), "", 1),
-            say("no_passage_supports")},
-           run, orders);
+  Finding finding{.reason = say("no_passage_supports")};
+  if (evidence.empty()) {
+    finding.opening = not_found(inquiry->question(), pages_read, pages);
+    finding.items = says_more ? "\n\n" + std::string(reply) : "";
+    finding.quotes = document::support_for(collection, closest, inquiry->question(), "", 1);
+  } else {
+    // Small models often doubt first, and then give the answer. No verdict must stand before it.
+    if (pages_read > 0) { inquiry->note(say("pages_read", pages_read, pages)); }
+    finding.items = reply;
+    finding.quotes = evidence;
+  }
+  end_with(inquiry, std::move(finding), run, orders);
 }
 
 }  // namespace murmur::moa

@@ -27,10 +27,8 @@ struct Conclusion {
   std::vector<std::uint32_t> found = {};  ///< the best passages of a search
   /// Returns the machine that goes on if the context is too small, after Inquiry::tighten().
   std::function<std::unique_ptr<Machine>()> if_too_long = nullptr;
-  /// If set, it gets a reply that reports a miss, and the client does not. The reply is stopped
-  /// after its opening, unless it `is_last_try`.
+  /// If set, it gets a reply that reports a miss, and the client does not.
   std::function<void(std::string_view, const RunView&, Orders&)> if_missed = nullptr;
-  bool is_last_try = false;
 };
 [[nodiscard]] std::unique_ptr<Machine> conclude(InquiryPtr inquiry, Conclusion conclusion);
 
@@ -48,7 +46,8 @@ struct Finding {
 void end_with(const InquiryPtr& inquiry, Finding finding, const RunView& run, Orders& orders);
 
 /// Ends the run with the answer that the passages `read` do not have one, and shows the sentence of
-/// `closest` that is nearest to the question. A model's `reply` follows if it says more than that.
+/// `closest` that is nearest to the question. A model's `reply` follows if it says more than that,
+/// and stands alone if it tells something from the passages.
 void end_unanswered(const InquiryPtr& inquiry, std::span<const document::Range> read,
                     std::span<const document::Range> closest, const RunView& run, Orders& orders,
                     std::string_view reply = {});

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "answers/language/claims.h"
 #include "answers/reading/choice.h"
 #include "answers/reading/conclusion.h"
 #include "answers/reading/prompts.h"
@@ -33,6 +34,7 @@ struct Waves {
   std::optional<Transcript> transcript;
   std::set<std::uint32_t> seen;
   std::vector<document::Range> closest;  ///< the first wave
+  std::string doubted;  ///< the last reply that reported a miss, but told something from the text
 };
 
 /// Shows the leader the files, or one wave of passages, and lets it answer.
@@ -103,18 +105,23 @@ class Conversing final : public Machine {
     if (!inquiry_->wants_facts()) { return conclusion; }
     waves_.transcript->ask_for_fact();
     const bool is_in_a_hurry = run.plan.deadline && run.deadline - run.now < *run.plan.deadline / 2;
-    conclusion.is_last_try = waves_.number >= waves_for(run.plan.strategy.effort) ||
-                             is_in_a_hurry || waves_.seen.size() == collection.passages();
-    conclusion.if_missed = [inquiry = inquiry_, waves = waves_, is_last = conclusion.is_last_try](
-                               std::string_view reply, const RunView& then, Orders& orders) {
+    const bool is_last = waves_.number >= waves_for(run.plan.strategy.effort) || is_in_a_hurry ||
+                         waves_.seen.size() == collection.passages();
+    conclusion.if_missed = [inquiry = inquiry_, waves = waves_, is_last](
+                               std::string_view reply, const RunView& then,
+                               Orders& orders) mutable {
+      const auto read = as_ranges(inquiry->collection(), {waves.seen.begin(), waves.seen.end()});
+      if (!evidence_for(inquiry->collection(), read, inquiry->question(), reply, 1).empty()) {
+        waves.doubted = reply;
+      }
       if (!is_last) {
         return orders.hand_over(std::make_unique<Conversing>(inquiry, false, waves));
       }
       if (waves.seen.size() < inquiry->collection().passages()) {
         inquiry->note(say("other_plans_read_more"));
       }
-      const auto read = as_ranges(inquiry->collection(), {waves.seen.begin(), waves.seen.end()});
-      end_unanswered(inquiry, read, waves.closest, then, orders, reply);
+      end_unanswered(inquiry, read, waves.closest, then, orders,
+                     waves.doubted.empty() ? reply : waves.doubted);
     };
     return conclusion;
   }

@@ -64,6 +64,22 @@ TEST(Lookup, SaysHowMuchItReadInVain) {
   EXPECT_EQ(report.citations.at(0).quote, "The shed is red.");
 }
 
+TEST(Lookup, PutsNoVerdictBeforeAReplyThatDoubtsAndThenAnswers) {
+  const std::string doubt = "The text does not mention the code. ";
+  const Plan plan = plan_to_read("auto", handbook({"The shed opens with 7391."}));
+  ReadingRun run(plan, kShedQuestion, 2);
+  const auto tells_once = [&](const Seen&) {
+    return Reply{doubt + (run.tasks.size() == 1 ? "The shed opens with 7391." : "")};
+  };
+  EXPECT_EQ(run.play(tells_once), doubt + "The shed opens with 7391.");
+  EXPECT_TRUE(run.notes().contains(" pages were read.")) << run.notes();
+  EXPECT_EQ(run.report().citations.at(0).quote, "The shed opens with 7391.");
+
+  ReadingRun idle(plan, kShedQuestion, 2);
+  const std::string answer = idle.play([&](const Seen&) { return Reply{doubt + "I am sorry."}; });
+  EXPECT_TRUE(answer.starts_with("Not found in about ") && answer.ends_with("sorry.")) << answer;
+}
+
 TEST(Lookup, DoesNotSearchForALineThatQuestionAndDocumentShare) {
   const std::string line = "Here come some puzzling notes.\n\n";
   ReadingRun run(plan_to_read("auto", line + handbook({"The code of the car is 1.", kShed})),

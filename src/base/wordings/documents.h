@@ -28,6 +28,7 @@ inline constexpr auto kDocumentWordings = std::to_array<Wording>({
     {"not_in_files", "Not in the text that was read, so check: {items}."},
     {"answer_unsupported", "No sentence in the text matches this answer. Check it."},
     {"no_search_needed", "the request is about the chat, so nothing was searched"},
+    {"pages_read", "About {read} of {pages} pages were read."},
     {"other_plans_read_more", "The plan best searches longer, and read-all reads every part."},
     {"list_too_long", "The answer is incomplete: more was found than the model's context holds. "
                       "Ask without a schema to get the whole list."},
