@@ -107,9 +107,9 @@ class Conversing final : public Machine {
     const bool is_in_a_hurry = run.plan.deadline && run.deadline - run.now < *run.plan.deadline / 2;
     const bool is_last = waves_.number >= waves_for(run.plan.strategy.effort) || is_in_a_hurry ||
                          waves_.seen.size() == collection.passages();
-    conclusion.if_missed = [inquiry = inquiry_, waves = waves_, is_last](
-                               std::string_view reply, const RunView& then,
-                               Orders& orders) mutable {
+    conclusion.if_missed = [inquiry = inquiry_, waves = waves_, is_last](std::string_view reply,
+                                                                         const RunView& then,
+                                                                         Orders& orders) mutable {
       const auto read = as_ranges(inquiry->collection(), {waves.seen.begin(), waves.seen.end()});
       if (!evidence_for(inquiry->collection(), read, inquiry->question(), reply, 1).empty()) {
         waves.doubted = reply;
