@@ -66,11 +66,11 @@ class Recording:
             return self.engine
 
     def reply_to(self, request: Json) -> Json:
-        """Returns the record. The request must be greedy or have a seed. Raises RefusedError."""
+        """Returns the record. Samples differ only if their seeds do. Raises RefusedError."""
         asked = [request.get(it) for it in ("messages", "grammar", "max_tokens")]
         if request.get("chat_template_kwargs", {}).get("enable_thinking", True):
             asked.append("may think")
-        if request.get("temperature") != 0:
+        if request.get("temperature") != 0 and "seed" in request:
             asked += [request.get("temperature"), request["seed"]]
         key = hashlib.sha256(json.dumps(asked).encode()).hexdigest()[:16]
         if key not in self.replies:

@@ -24,6 +24,9 @@ class Replies(unittest.TestCase):
                 request = {"messages": [], "temperature": temperature, "seed": seed}
                 Recording(folder / "model.gguf", folder, 1).reply_to(request)
             self.assertEqual(engine.call_count, texts)
+        engine.reset_mock()
+        Recording(folder / "model.gguf", folder, 1).reply_to({"messages": []})  # a node's probe
+        engine.assert_not_called()
 
     def test_one_model_works_on_many_texts_while_another_waits(self):
         turns = Turns()
