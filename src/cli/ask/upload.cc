@@ -90,7 +90,9 @@ bool waits_for_model(AskPlace place, const NodeAddress& node, Output& notes) {
     const NodeHealth health = fetch_health(place, node);
     if (place.interrupt.raised() || place.output.closed()) { return false; }
     if (!health.model_is_coming) { return has_waited; }
-    progress.show("your question waits: " + one_line(health.why_no_model));
+    const std::string line = "your question waits: " + health.why_no_model;
+    // A download never ends at once, so a log need not wait for its first line.
+    has_waited || notes.is_terminal() ? progress.show(line) : progress.say(line);
     pause(place, std::chrono::milliseconds(500));
   }
 }

@@ -145,10 +145,12 @@ test('people wait for the first download, and programs learn of it', { skip }, a
   hub.faults = [{ stallAfter: 50_000, stalled: () => new Promise((resolve) => (goOn = resolve)) }];
   const desk = await gossipNode(t, 'desk', ['up'], ['--model', 'auto']);
   const terminal = onTerminal(t, ['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
-  const piped = run(['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo']);
+  const log = [];
+  const piped = run(['ask', '--node', desk.url, '--max-tokens', '2', 'Hallo'], { log });
   await eventually(() => goOn, 'the download begins', slow);
   const progress = /smollm2-360m-instruct is still being pulled: \d+% \(1 MB\)/;
   await logged({ name: 'ask', log: { join: () => terminal.shown } }, progress);
+  await logged({ name: 'the piped ask', log }, /your question waits/);
   const refusal = { status: 503, code: 'engine_unavailable', message: progress };
   await assert.rejects(desk.client.chat.completions.create(ask('Hallo')), refusal);
   const page = await open(t, desk);
@@ -157,8 +159,7 @@ test('people wait for the first download, and programs learn of it', { skip }, a
 
   goOn();
   assert.equal(await terminal.ended, 0, terminal.shown);
-  const { code, stderr } = await piped;
-  assert.deepEqual([code, /your question waits/.test(stderr)], [0, true], stderr);
+  assert.equal((await piped).code, 0, log.join(''));
   await page.locator('.turn .document').waitFor({ timeout: slow });
 });
 

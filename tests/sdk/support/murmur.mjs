@@ -283,17 +283,16 @@ export const benchScript = (name) => [
   fileURLToPath(new URL(`../../../research/${name}.py`, import.meta.url)),
 ];
 
-/** Runs a program until it exits. */
-export function runProgram([file, ...args], { input = '', env = {} } = {}) {
+/** Runs a program until it exits. `log` gets its standard error meanwhile. */
+export function runProgram([file, ...args], { input = '', env = {}, log = [] } = {}) {
   return new Promise((resolve) => {
     const child = spawn(file, args, { env: { ...process.env, ...env } });
     let stdout = '';
-    let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text) => (stdout += text));
-    child.stderr.setEncoding('utf8').on('data', (text) => (stderr += text));
+    child.stderr.setEncoding('utf8').on('data', (text) => log.push(text));
     child.stdin.on('error', () => {}); // it may not read its input
     child.stdin.end(input);
-    child.once('close', (code) => resolve({ code, stdout, stderr }));
+    child.once('close', (code) => resolve({ code, stdout, stderr: log.join('') }));
   });
 }
 
