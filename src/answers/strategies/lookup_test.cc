@@ -40,6 +40,50 @@ TEST(Lookup, SearchesFurtherAfterAMissThatTheClientNeverSees) {
   EXPECT_TRUE(run.tasks.back().prompt.starts_with(first.substr(0, first.find("Question:"))));
 }
 
+// None of these sentences may be among the examples of tools/kinds.
+TEST(Lookup, TellsAReplyThatNamesItsSourceFromAMiss) {
+  EXPECT_FALSE(reports_miss("The secret number of patient-harbour is given as 340 in the text."));
+  std::vector<std::string> mistaken;
+  for (const char* reply : {
+           "The monthly rent is stated as 840 euros in the provided document.",
+           "Her maiden name is given in the passage as Olsen.",
+           "The river is named as the Orbe in the text.",
+           "The notice period is specified as three months in the excerpt.",
+           "The chairman is identified as Paul Weir in the given text.",
+           "The capacity is mentioned as 12 litres in the text provided.",
+           "The year 1971 is explicitly mentioned in the text.",
+           "The reference code is provided in the document: AB-77.",
+           "The flight is listed as LH 441 in this text.",
+           "Die Miete wird im Text mit 840 Euro angegeben.",
+           "Als Vorsitzender wird im Dokument Paul Weir genannt.",
+           "Die Frist ist im vorliegenden Text mit drei Monaten angegeben.",
+           "Der Fluss wird im Text als Orbe bezeichnet.",
+           "Le loyer est indiqué comme étant de 840 euros dans le texte.",
+           "El plazo se indica como tres meses en el texto.",
+           "L'affitto è indicato come 840 euro nel testo.",
+           "O prazo é indicado como três meses no texto.",
+       }) {
+    if (reports_miss(reply)) { mistaken.emplace_back(reply); }
+  }
+  EXPECT_LE(mistaken.size(), 1U) << testing::PrintToString(mistaken);
+  for (const char* reply : {
+           "The secret number of patient-harbour is not given in the text.",
+           "The monthly rent isn't stated in the provided document.",
+           "Her maiden name is nowhere mentioned in the passage.",
+           "No notice period is specified in the excerpt.",
+           "The chairman of 1971 is not identified in the given text.",
+           "The capacity of model 12 is not explicitly mentioned in the text provided.",
+           "Die Miete wird im Text nicht angegeben.",
+           "Im Dokument wird kein Vorsitzender genannt.",
+           "Le loyer n'est pas indiqué dans le texte.",
+           "El plazo no se indica en el texto.",
+           "L'affitto non è indicato nel testo.",
+           "O prazo não é indicado no texto.",
+       }) {
+    EXPECT_TRUE(reports_miss(reply)) << reply;
+  }
+}
+
 TEST(Lookup, FollowsAListAboutACodeFromPassageToPassage) {
   ReadingRun run(
       plan_to_read("auto", handbook({"Parcel 48213 went to Orm.", "Orm gave it to Kvist.",
