@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "answers/helpers/candidates.h"
+#include "answers/language/claims.h"
 #include "answers/language/sentences.h"
 #include "answers/prompt/token_estimate.h"
 #include "answers/reading/conclusion.h"
@@ -30,6 +31,13 @@ std::string jobs_grammar(std::size_t jobs_max, bool may_end) {
   for (std::size_t i = 1; i < jobs_max; ++i) { jobs += R"( ("\n" job)?)"; }
   return "root ::= " + std::string(may_end ? R"("Yes" | "No\n" )" : "") + jobs + "\n" +
          R"(job ::= "ASK: " [^\n?？؟]+ [?？؟]?)";
+}
+
+/// Returns whether a job is a statement, or has a name that its writer was not told. Small readers
+/// confirm whatever a job presumes, so a guess would become a fact.
+bool presumes(std::string_view job, std::string_view question, std::string_view known) {
+  return (document::has_question_mark(question) && !document::has_question_mark(job)) ||
+         !document::names_missing(job, known).empty();
 }
 
 /// Returns the newest extracts that fit the supervisor's context.
@@ -105,15 +113,17 @@ bool Supervised::choose_readers(const RunView& run, Orders& orders) {
 
 void Supervised::ask_for_jobs(Orders& orders) {
   const bool is_first = asked_.empty();
-  // A model that may write either jobs or a word for the end hardly ever ends.
+  // A small model would copy an example. One that may write either jobs or a word for the end
+  // hardly ever ends.
   const std::string ask =
-      "Question: " + inquiry_->question() +
-      "\nYou cannot see the document. Assistants read it for you. " +
-      (is_first ? "Write "
-                : "Do their replies above answer the question? Reply Yes or No. After No, write ") +
-      (rules_.jobs_max == 1 ? "one line" : "a line for each fact that you need") +
-      ": \"ASK: \" and a short question about one fact, in the language of the question. Guess "
-      "nothing, and ask only for the next step, with the names that you know.";
+      "You cannot see the document. Assistants read it for you. Ask them short questions, each "
+      "about one fact, with only the names that you were given. If the question has several "
+      "steps, ask only for the " +
+      std::string(is_first ? "first" : "next") + ".\n\nQuestion: " + inquiry_->question() +
+      (is_first ? "\nWrite "
+                : "\nDo the replies answer this question? Reply Yes or No. After No, write ") +
+      (rules_.jobs_max == 1 ? "one line" : "a line for each fact that you need now") +
+      ", in the same language as this question. Begin it with ASK:";
   const Job job{.tokens_max = kJobTokens * static_cast<std::uint32_t>(rules_.jobs_max),
                 .form = grammar_form(jobs_grammar(rules_.jobs_max, !is_first))};
   planning_.start(*inquiry_,
@@ -129,12 +139,16 @@ void Supervised::take_jobs() {
   supervision.usage.prompt_tokens += reply.usage.prompt_tokens;
   supervision.usage.completion_tokens += reply.usage.completion_tokens;
   jobs_.clear();
+  std::string known = inquiry_->question();
+  for (const prompt::Message& it : inquiry_->earlier()) { known += "\n" + it.content; }
+  for (const std::string& it : extracts_) { known += "\n" + it; }
   for (std::string_view rest = reply.text; !rest.empty() && jobs_.size() < rules_.jobs_max;) {
     const std::string_view line = take_before(rest, "\n");
     const std::size_t kind = line.find(kJobLabel);
     if (kind == line.npos) { continue; }
     std::string question(trimmed(
         line.substr(std::min(line.find_first_not_of(":* ", line.find(':', kind)), line.size()))));
+    if (presumes(question, inquiry_->question(), known)) { question = inquiry_->question(); }
     // A job that has failed is worth another try once the readers know more.
     const bool is_new = !std::ranges::contains(settled_, question) &&
                         !std::ranges::contains(asked_, findings_ + question);
@@ -170,7 +184,10 @@ void Supervised::add_extract(const Sweep::Result& result) {
   add_read(result.piece);
   std::string reply;  // up to the sentence that says what the passages lack
   bool lacks = false;
-  for (const document::Span span : document::sentences_in(result.reply)) {
+  std::vector<document::Span> sentences = document::sentences_in(result.reply);
+  // A supervisor would make up the end of an unfinished sentence.
+  if (result.is_cut && sentences.size() > 1) { sentences.pop_back(); }
+  for (const document::Span span : sentences) {
     lacks = reports_miss(span.in(result.reply));
     if (lacks) { break; }
     // A reader may only repeat what it was told, and these passages are no source for that. A

@@ -97,8 +97,8 @@ void Sweep::start(const Inquiry& inquiry, Piece piece, const RunView& run, Order
 void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
   const TaskState& task = *ended.task;
   if (allowances_.learn_from(task)) { return waiting_.push_front(std::move(ended.piece)); }
-  const bool is_cut = needs_whole_replies_ && task.outcome == ProposalOutcome::Cut;
-  if (was_too_long(task) || is_cut) {
+  const bool is_cut = task.outcome == ProposalOutcome::Cut;
+  if (was_too_long(task) || (needs_whole_replies_ && is_cut)) {
     const std::vector<Piece> halves = halves_of(ended.piece);
     waiting_.insert(waiting_.begin(), halves.begin(), halves.end());
     if (!halves.empty()) { return; }
@@ -116,7 +116,7 @@ void Sweep::take(Inquiry& inquiry, Open ended, const RunView& run) {
   if (!ended.piece.passages.empty()) {
     memory.read(cache_key(inquiry.collection(), ended.piece), task.proposer);
   }
-  results_.push_back({std::move(ended.piece), task.text, judgement_of(task)});
+  results_.push_back({std::move(ended.piece), task.text, judgement_of(task), is_cut});
 }
 
 void Sweep::give_up(Failure cause, Orders& orders) {

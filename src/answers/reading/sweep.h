@@ -35,6 +35,7 @@ class Sweep {
     Piece piece;
     std::string reply;
     double judgement = 0;  ///< see judgement_of()
+    bool is_cut = false;   ///< the reply has reached its limit of tokens
   };
 
   /// With `needs_whole_replies`, a piece whose reply was cut is read again in halves. So is any

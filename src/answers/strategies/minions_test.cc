@@ -96,6 +96,34 @@ TEST(Supervised, NeverAnswersAQuestionForAFactWithAList) {
   EXPECT_EQ(answer, "Lumen");
 }
 
+TEST(Supervised, GivesReadersTheQuestionInPlaceOfAJobThatPresumes) {
+  const auto reaches_reader = [](const std::string& question, const std::string& job) {
+    ReadingRun run(supervised_plan("minion"), question, 2);
+    run.play([&](const Seen& it) {
+      return it.has("You cannot see") ? Reply{"ASK: " + job} : two_steps(it);
+    });
+    const bool is_asked = run.tasks.back().has("Asked: " + job + "\nReply: Lumen");
+    EXPECT_NE(run.tasks.back().has("Asked: " + question + "\nReply: Lumen"), is_asked) << job;
+    return is_asked;
+  };
+  EXPECT_FALSE(reaches_reader("Who built Vortex?", "Did Acme build Vortex?"));
+  EXPECT_FALSE(reaches_reader("Who built Vortex?", "Vortex was built by nobody."));
+  EXPECT_TRUE(reaches_reader("Who built Vortex?", "Which firm built Vortex?"));
+  EXPECT_TRUE(reaches_reader("who built vortex", "Which firm built Vortex"));
+}
+
+TEST(Supervised, KeepsAReadersUnfinishedSentenceFromTheSupervisor) {
+  for (const auto finish : {prompt::FinishReason::Length, prompt::FinishReason::Stop}) {
+    ReadingRun run(supervised_plan("minion"), "Who built Vortex?", 2);
+    run.play([&](const Seen& it) {
+      if (it.is_shown || it.has("You cannot see")) { return two_steps(it); }
+      return Reply{"Lumen built it. Work began", 0, {.end = {.finish = finish}}};
+    });
+    EXPECT_TRUE(run.tasks.back().has("Reply: Lumen built it."));
+    EXPECT_EQ(run.tasks.back().has("Work began"), finish == prompt::FinishReason::Stop);
+  }
+}
+
 TEST(Supervised, TellsTheSupervisorOfAMissAndReadsDespiteAReadersNo) {
   for (const char* strategy : {"minions", "minion"}) {
     ReadingRun run(supervised_plan(strategy), "Where does Vortex come from?", 2);
