@@ -1,7 +1,7 @@
 """Prints the tables of research/documents.py from its records."""
 
 import statistics
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from support.documents.sets import holds
@@ -39,9 +39,11 @@ def share_text(marks: Iterable[bool]) -> str:
     return f"{sum(listed)}/{len(listed)}: {mean:.0f} [{low:.0f} .. {high:.0f}]"
 
 
-def difference_text(pairs: list[tuple[Record, Record]]) -> str:
+def difference_text(
+    pairs: list[tuple[Record, Record]], mark: Callable[[Record], bool] = is_right
+) -> str:
     """Returns the mean paired difference in points with its 95% interval, wins and losses."""
-    points = [100 * (is_right(own) - is_right(other)) for own, other in pairs]
+    points = [100 * (mark(own) - mark(other)) for own, other in pairs]
     if not points:
         return ""
     mean, low, high = estimate(points)
