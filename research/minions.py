@@ -132,13 +132,15 @@ def marked(records: list[Json], question: Question, judge: Judge) -> Iterator[Js
 
 def row_of(name: str, records: list[Json]) -> list[str]:
     own = [it for it in records if it["system"] == name]
-    baseline = [it for it in records if it["system"] == BASELINE]
+    # A failure is a wrong answer, but it says nothing about tokens, waits or the baseline.
+    answered = [it for it in own if "error" not in it]
+    baseline = [it for it in records if it["system"] == BASELINE and "error" not in it]
     counts = [[it["is_right"] for it in own if it["set"] == one] for one in reversed(SETS)]
     # Further questions find the whole document in the large model's cache.
     reading = {it["document"]: it["seconds"] for it in baseline if it["is_first"]}
     waits = [
         it["seconds"] / reading[it["document"]]
-        for it in own
+        for it in answered
         if it["document"] in reading and (it["is_first"] or name != BASELINE)
     ]
     return [
@@ -146,8 +148,9 @@ def row_of(name: str, records: list[Json]) -> list[str]:
         share_text(it["is_right"] for it in own),
         *(f"{sum(it)}/{len(it)}" for it in counts),
         difference_text(paired(own, baseline), lambda it: it["is_right"]),
-        f"{statistics.mean(it['tokens'] for it in own):.0f}",
+        f"{statistics.mean(it['tokens'] for it in answered):.0f}" if answered else "",
         figure(waits, digits=2) if waits else "",
+        str(len(own) - len(answered)),
     ]
 
 
@@ -181,7 +184,7 @@ def main() -> None:
         answers = [known[trial_of(args, question, it)] for it in args.systems]
         records += marked(answers, question, judge)
     heads = ["system", "% right", "one step", "two steps", "points over reading all"]
-    heads += ["the leader's tokens", "wait / reading all"]
+    heads += ["the leader's tokens", "wait / reading all", "failed"]
     print_table(heads, (row_of(it, records) for it in args.systems))
 
 

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from minions import cut_down, groups_of, marked
+from minions import cut_down, groups_of, marked, row_of
 from support.documents.sets import Question
 from support.plans.judge import Judge
 
@@ -30,6 +30,13 @@ class Supervisors(unittest.TestCase):
         groups = groups_of([self.question("a", "93"), *asked], 4, 50)
         names = [[it.name for it in group] for group in groups]
         self.assertEqual(names, [["b1", "b2", "b3"], ["a1"]])
+
+    def test_a_failure_is_wrong_and_saves_no_tokens(self):
+        head = {"system": "minion", "set": "wiki", "document": "a", "seconds": 1}
+        answer = head | {"id": "1", "is_right": True, "tokens": 800}
+        failure = head | {"id": "2", "is_right": False, "tokens": 0, "error": "down"}
+        row = row_of("minion", [answer, failure])
+        self.assertEqual([row[2], row[5], row[7]], ["1/2", "800", "1"])
 
     def test_the_judge_decides_and_not_the_expected_words(self):
         judge = Judge("", self.folder / "marks.jsonl")
