@@ -205,10 +205,12 @@ void Supervised::add_extract(const Sweep::Result& result) {
   }
   std::erase(extracts_, miss_of(job));
   const document::Quote quote = quotes.front();
-  std::string extract = "Asked: " + job + "\nReply: " + folded(reply) + "\nSource: " +
-                        folded(quote.span.in(collection.source_of(quote.passage).text)) + "\n";
+  const std::string source = folded(quote.span.in(collection.source_of(quote.passage).text)) + "\n";
+  std::string extract = "Asked: " + job + "\nReply: " + folded(reply) + "\nSource: " + source;
   quoted_.push_back(quote.passage);
-  if (std::ranges::count(extracts_, extract) == 0) { extracts_.push_back(std::move(extract)); }
+  if (std::ranges::contains(extracts_, extract)) { return; }
+  extracts_.push_back(std::move(extract));
+  facts_.push_back(job + " " + folded(reply) + "\n" + source);
 }
 
 /// A supervisor that hears nothing of a job would only write it again.
@@ -224,7 +226,7 @@ void Supervised::report_misses() {
 void Supervised::finish(const RunView& run, Orders& orders) {
   if (quoted_.empty()) { return end_unanswered(inquiry_, read_, {}, run, orders); }
   orders.hand_over(
-      answer_from(inquiry_, extracts_, document::as_ranges(inquiry_->collection(), quoted_)));
+      answer_from(inquiry_, facts_, document::as_ranges(inquiry_->collection(), quoted_)));
 }
 
 /// Takes the supervisor's reply. Returns false if that ends this machine.

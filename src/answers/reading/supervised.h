@@ -70,6 +70,7 @@ class Supervised : public Machine {
   std::vector<std::string> asked_;    // the jobs of all rounds, each after the findings of its time
   std::vector<std::string> settled_;  // the jobs to which a reply has lacked nothing
   std::vector<std::string> extracts_;  // oldest first
+  std::vector<std::string> facts_;     // the same without labels, which an answer would copy
   std::vector<document::Range> read_;
   std::vector<std::uint32_t> quoted_;  // passages
 };

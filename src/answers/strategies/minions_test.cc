@@ -102,14 +102,24 @@ TEST(Supervised, GivesReadersTheQuestionInPlaceOfAJobThatPresumes) {
     run.play([&](const Seen& it) {
       return it.has("You cannot see") ? Reply{"ASK: " + job} : two_steps(it);
     });
-    const bool is_asked = run.tasks.back().has("Asked: " + job + "\nReply: Lumen");
-    EXPECT_NE(run.tasks.back().has("Asked: " + question + "\nReply: Lumen"), is_asked) << job;
+    const bool is_asked = run.tasks.back().has(job + " Lumen");
+    EXPECT_NE(run.tasks.back().has(question + " Lumen"), is_asked) << job;
     return is_asked;
   };
   EXPECT_FALSE(reaches_reader("Who built Vortex?", "Did Acme build Vortex?"));
   EXPECT_FALSE(reaches_reader("Who built Vortex?", "Vortex was built by nobody."));
   EXPECT_TRUE(reaches_reader("Who built Vortex?", "Which firm built Vortex?"));
   EXPECT_TRUE(reaches_reader("who built vortex", "Which firm built Vortex"));
+}
+
+TEST(Supervised, WritesTheAnswerFromFactsWithoutLabels) {
+  for (const char* strategy : {"minions", "minion"}) {
+    ReadingRun run(supervised_plan(strategy), "Where does Vortex come from?", 2);
+    EXPECT_EQ(run.play(two_steps), "Bern.") << strategy;
+    for (const char* label : {"Asked:", "Reply:", "Source:"}) {
+      EXPECT_FALSE(run.tasks.back().has(label)) << strategy << " " << label;
+    }
+  }
 }
 
 TEST(Supervised, KeepsAReadersUnfinishedSentenceFromTheSupervisor) {
@@ -119,7 +129,7 @@ TEST(Supervised, KeepsAReadersUnfinishedSentenceFromTheSupervisor) {
       if (it.is_shown || it.has("You cannot see")) { return two_steps(it); }
       return Reply{"Lumen built it. Work began", 0, {.end = {.finish = finish}}};
     });
-    EXPECT_TRUE(run.tasks.back().has("Reply: Lumen built it."));
+    EXPECT_TRUE(run.tasks.back().has("? Lumen built it."));
     EXPECT_EQ(run.tasks.back().has("Work began"), finish == prompt::FinishReason::Stop);
   }
 }
@@ -143,7 +153,7 @@ TEST(Supervised, RepeatsAJobOnceTheReadersKnowMore) {
   ReadingRun run(supervised_plan("minions"), "Where does Vortex come from?", 2);
   const std::string answer = run.play([](const Seen& it) -> Reply {
     if (is_judging(it)) { return yes_if(false); }
-    if (it.is_shown) { return {it.has("Reply: From Bern.") ? "Bern." : "No idea."}; }
+    if (it.is_shown) { return {it.has("? From Bern.") ? "Bern." : "No idea."}; }
     if (it.has("You cannot see")) { return {it.has("From Bern") ? "Yes" : "ASK: Whence Vortex?"}; }
     if (it.has("Known from other pages: Lumen built it. \n")) { return {"From Bern."}; }
     return {"Lumen built it. The text does not say where."};
@@ -164,7 +174,7 @@ TEST(Supervised, TakesNoEchoOfTheFindingsForAnAnswerButAShortReplyAgain) {
   for (const std::string reply : {"Vortex was built by the firm of Lumen.", "Lumen."}) {
     ReadingRun run(supervised_plan("minion"), "Where does Vortex come from?", 2);
     play_rounds(run, [&](int /*round*/) { return reply; });
-    EXPECT_EQ(run.tasks.back().has("Vortex 2?\nReply: " + reply), reply == "Lumen.");
+    EXPECT_EQ(run.tasks.back().has("Vortex 2? " + reply), reply == "Lumen.");
   }
 }
 
@@ -184,7 +194,7 @@ TEST(Supervised, TakesCodeForWordsAndAsksTheQuestionItself) {
   run.play(
       [](const Seen& it) { return it.has("You cannot") ? Reply{"import os"} : two_steps(it); });
   EXPECT_EQ(run.count([](const Seen& it) { return it.has("import os"); }), 0U);
-  EXPECT_TRUE(run.tasks.back().has("Reply: Lumen"));
+  EXPECT_TRUE(run.tasks.back().has("Who built Vortex? Lumen"));
   EXPECT_EQ(run.notes(), "There is no other member, so the supervisor read the passages itself.");
 }
 
