@@ -36,6 +36,8 @@ TOGETHER = 8  # prompts, whose texts an engine writes in little more time than o
 PROPOSER_CONTEXT = 1024
 ALONE = "local"
 ALL_PROPOSE = {"layers": 1, "fan_out": 3, "wait_for_all": True}
+# A node asks this to learn a peer's model, and would not wait for another model's turn to end.
+PROBE = {"messages": [{"role": "user", "content": "Hi"}], "max_tokens": 1}
 PLANS: dict[str, Json] = {
     ALONE: {"temperature": 0},
     "murmur:moa": {"murmur": ALL_PROPOSE},
@@ -53,14 +55,18 @@ def answers_to(args: argparse.Namespace, seed: int, question: str, of: list[Reco
     """Asks the first model's node with each plan. A record names the texts that it is made of."""
     said: list[list[Json]] = [[] for _ in of]
     records = {}
+    probes = {it.reply_to(PROBE)["trial"] for it in of}
     with contextlib.ExitStack() as stack:
         engines = [stack.enter_context(replaying(*it)) for it in zip(of, said, strict=True)]
         node = stack.enter_context(cluster(engines, Setup(CONTEXT, 0, [])))
         for plan, fields in PLANS.items():
             body = request(question, args.tokens, model=plan, seed=seed, **fields)
             record = text_of(post(node, CHAT, json.dumps(body).encode()))
-            record |= {name: sum(it[name] for it in said[0]) for name in ("read", "wrote")}
-            record["texts"] = [[it["trial"] for it in texts] for texts in said]
+            used = [[it for it in texts if it["trial"] not in probes] for texts in said]
+            if fields.get("murmur") == ALL_PROPOSE and not all(used):
+                raise LabError(f"{plan} has missed a model's proposal; run again to resume")
+            record |= {name: sum(it[name] for it in used[0]) for name in ("read", "wrote")}
+            record["texts"] = [[it["trial"] for it in texts] for texts in used]
             records[plan] = {"trial": trial_of(args, question, plan), "plan": plan} | record
             for texts in said:
                 texts.clear()
