@@ -14,6 +14,7 @@ import argparse
 import collections
 import contextlib
 import itertools
+import operator
 import os
 import pathlib
 import random
@@ -28,6 +29,7 @@ from support.documents.sets import Choice, Question, chosen, holds, read_set
 from support.documents.systems import Alone, Murmur, Setup, System, Text, cluster
 from support.documents.timing import timed
 from support.plans.judge import BEST, WORST, Judge
+from support.plans.open_rows import key_of
 from testbed.api import Json
 from testbed.records import append, finished_in, read_records
 from testbed.say import say
@@ -41,6 +43,7 @@ CONTEXT = 16384
 BASELINE = "large-reads-all"
 SYSTEMS = (BASELINE, "minions", "minion", "large-lookup", "small-lookup")
 SETS = ("multihop", "wiki")
+BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id")
 FOR_THE_JUDGE = (
     "{question}\n\n(For the judge: a right answer says this, in any words: {answers}. Give it "
     f"{BEST}. Give {WORST} to an answer whose conclusion is another one, or that has none.)"
@@ -118,6 +121,7 @@ def answer_missing(args: argparse.Namespace, group: list[Question], name: str) -
             say(trial := trial_of(args, it, name))
             head: Json = {"trial": trial, "set": it.set_name, "id": it.name, "system": name}
             head |= {"document": text.name, "is_first": it is missing[0]}
+            head["machine"] = key_of(BOOT_ID.read_text())
             append(args.out, head | record_of(timed(system, text, it.text)))
 
 
@@ -136,12 +140,14 @@ def row_of(name: str, records: list[Json]) -> list[str]:
     answered = [it for it in own if "error" not in it]
     baseline = [it for it in records if it["system"] == BASELINE and "error" not in it]
     counts = [[it["is_right"] for it in own if it["set"] == one] for one in reversed(SETS)]
-    # Further questions find the whole document in the large model's cache.
-    reading = {it["document"]: it["seconds"] for it in baseline if it["is_first"]}
+    # Further questions find the whole document in the large model's cache. A run may have gone on
+    # elsewhere, so only the times of one machine are compared.
+    place = operator.itemgetter("document", "machine")
+    reading = {place(it): it["seconds"] for it in baseline if it["is_first"]}
     waits = [
-        it["seconds"] / reading[it["document"]]
+        it["seconds"] / reading[place(it)]
         for it in answered
-        if it["document"] in reading and (it["is_first"] or name != BASELINE)
+        if place(it) in reading and (it["is_first"] or name != BASELINE)
     ]
     return [
         name,

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from minions import cut_down, groups_of, marked, row_of
+from minions import BASELINE, cut_down, groups_of, marked, row_of
 from support.documents.sets import Question
 from support.plans.judge import Judge
 
@@ -32,11 +32,18 @@ class Supervisors(unittest.TestCase):
         self.assertEqual(names, [["b1", "b2", "b3"], ["a1"]])
 
     def test_a_failure_is_wrong_and_saves_no_tokens(self):
-        head = {"system": "minion", "set": "wiki", "document": "a", "seconds": 1}
+        head = {"system": "minion", "set": "wiki", "document": "a", "machine": "m", "seconds": 1}
         answer = head | {"id": "1", "is_right": True, "tokens": 800}
         failure = head | {"id": "2", "is_right": False, "tokens": 0, "error": "down"}
         row = row_of("minion", [answer, failure])
         self.assertEqual([row[2], row[5], row[7]], ["1/2", "800", "1"])
+
+    def test_only_the_waits_of_one_machine_are_compared(self):
+        head = {"set": "wiki", "document": "a", "is_first": True, "is_right": True, "tokens": 1}
+        reading = head | {"system": BASELINE, "id": "1", "machine": "slow", "seconds": 100}
+        here = reading | {"system": "minion", "seconds": 25}
+        elsewhere = here | {"id": "2", "machine": "fast", "seconds": 1}
+        self.assertRegex(row_of("minion", [reading, here, elsewhere])[6], r"^0\.25\b")
 
     def test_the_judge_decides_and_not_the_expected_words(self):
         judge = Judge("", self.folder / "marks.jsonl")
