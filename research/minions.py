@@ -71,6 +71,9 @@ def groups_of(questions: list[Question], limit: int, room: int) -> list[list[Que
     """Groups so many questions by document, because reading each whole takes most of the time."""
     if not any(it.evidence for it in questions):
         questions = [it for it in questions if holds(cut_down([it], room).content, it.answers)]
+        # An article's questions with one answer are mostly the same question in other words.
+        keys = [(it.document, it.answers) for it in questions]
+        questions = [questions[keys.index(it)] for it in dict.fromkeys(keys)]
         counts = collections.Counter(it.document for it in questions)
         questions.sort(key=lambda it: (-counts[it.document], it.document))
     groups = collections.defaultdict(list)

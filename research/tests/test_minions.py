@@ -31,6 +31,11 @@ class Supervisors(unittest.TestCase):
         names = [[it.name for it in group] for group in groups]
         self.assertEqual(names, [["b1", "b2", "b3"], ["a1"]])
 
+    def test_an_article_is_asked_once_for_each_answer(self):
+        asked = [self.question(*it) for it in ("a1", "a1", "a1", "b1", "b2")]
+        names = [[it.name for it in group] for group in groups_of(asked, 5, 50)]
+        self.assertEqual(names, [["b1", "b2"], ["a1"]])
+
     def test_a_failure_is_wrong_and_saves_no_tokens(self):
         head = {"system": "minion", "set": "wiki", "document": "a", "machine": "m", "seconds": 1}
         answer = head | {"id": "1", "is_right": True, "tokens": 800}
