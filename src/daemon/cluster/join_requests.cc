@@ -71,7 +71,7 @@ Result<pairing::Reveal> JoinRequests::admit(std::string_view digits,
   if (device == nullptr) { return admitter_.admit(now, plain).error(); }
   const auto loses_name = [device](const auto& holder) {
     return pairing::clear_name(holder.first) == device->name &&
-           device->nonce != pairing::nonce_for(device->public_key, holder.second.key);
+           !pairing::may_sign_with(*device, holder.second.key);
   };
   if (std::ranges::any_of(names.holders(), loses_name) &&
       std::exchange(warned_, device->nonce) != device->nonce) {

@@ -101,18 +101,12 @@ std::string hash_of(const Offer& offer, const Reveal& reveal) {
 
 }  // namespace
 
-namespace {
-constexpr std::string_view kNamesKey = "key1";
-}  // namespace
-
 std::string nonce_for(std::string_view public_key, std::string_view identity) {
-  const std::string hash = hash_of({"murmur pairing identity", public_key, identity});
-  return (std::string(kNamesKey) + hash).substr(0, kPairingNonceBytes);
+  return hash_of({"murmur pairing identity", public_key, identity}).substr(0, kPairingNonceBytes);
 }
 
 bool may_sign_with(const Reveal& reveal, std::string_view identity) {
-  return !reveal.nonce.starts_with(kNamesKey) ||
-         reveal.nonce == nonce_for(reveal.public_key, identity);
+  return reveal.nonce == nonce_for(reveal.public_key, identity);
 }
 
 std::string commitment_to(const Reveal& reveal) {

@@ -56,7 +56,7 @@ using Message = std::variant<Hello, Offer, Reveal, Admitted>;
 /// Returns the nonce of a device that will sign with the key `identity`. Its digits then hold for
 /// that key alone. `public_key` is that of its Reveal, which is new and secret until then.
 [[nodiscard]] std::string nonce_for(std::string_view public_key, std::string_view identity);
-/// Returns false if the device has named another key so. One of an earlier release names none.
+/// Returns whether the device has named that key so.
 [[nodiscard]] bool may_sign_with(const Reveal& reveal, std::string_view identity);
 
 /// Returns the hash by which a device commits itself to what it will reveal.

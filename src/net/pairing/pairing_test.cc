@@ -87,7 +87,7 @@ TEST(Pairing, ADeviceNamesTheKeyThatItWillSignWith) {
   EXPECT_EQ(reveal.nonce.size(), kPairingNonceBytes);
   EXPECT_TRUE(may_sign_with(reveal, "its key"));
   EXPECT_FALSE(may_sign_with(reveal, "another key"));
-  EXPECT_TRUE(may_sign_with({"public", std::string(kPairingNonceBytes, 'r'), "pi"}, "any key"));
+  EXPECT_FALSE(may_sign_with({"public", kNonce, "pi"}, "any key"));
 }
 
 TEST(Pairing, LostDatagramsOnlyDelayIt) {
